@@ -31,7 +31,7 @@ async function submitSignIn(event) {
     showStatus(await get("status"));
   } catch (error) {
     $("sign-in-error").textContent = error.status === UNAUTHORIZED && !$("token").value.includes(":")
-      ? "This token is not valid. Use the contents of operator.token in this peer's data directory, or an operator's NAME:TOKEN."
+      ? "This token is not valid. Enter the token from the file operator.token in this peer's data directory, or enter an operator's name and token as NAME:TOKEN."
       : escapeInvisible(error.message);
     return;
   }

@@ -12,7 +12,7 @@ const FAULTS = {
   journal_damaged: "This peer's journal is damaged.",
   store_damaged: "This peer's state file is damaged.",
   values_damaged: "This peer is repairing damaged values.",
-  values_lost: "Some values are lost on all reachable peers.",
+  values_lost: "Some values are lost: no reachable peer has an intact copy.",
   states_differ_total: "A consistency check found that the peers' states differ.",
 };
 
@@ -49,7 +49,7 @@ function localProblems(metric) {
   for (const [file, name] of [["certificate", "certificate"], ["ca", "CA certificate"]]) {
     const expiry = metric("certificate_expiry_timestamp_seconds", `file="${file}"`);
     if (expiry > 0 && expiry - metric("clock_seconds") < EXPIRY_WARNING_SECONDS) {
-      problems.push(`This peer's ${name} is valid only until ${time(expiry * 1000)}.`);
+      problems.push(`This peer's ${name} is valid only until ${time(expiry * 1000)}. Renew it.`);
     }
   }
   return problems;

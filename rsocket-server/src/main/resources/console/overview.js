@@ -14,7 +14,7 @@ const GRAPHS = [
   ["Requests", rate("requests"), perSecond],
   ["Mean latency", mean("requests"), duration],
   ["Disk writes", rate("appends"), perSecond],
-  ["Mean disk write", mean("appends"), duration],
+  ["Mean disk write time", mean("appends"), duration],
   ["Connections", now => now.connections, number],
   ["Sessions, all peers", now => now.sessions, number],
   ["Znodes", now => now.znodes, number],

@@ -57,7 +57,7 @@ async function save() {
 }
 
 async function remove(path) {
-  if (await confirmDialog(`Remove the quota of ${path}? Its znodes stay.`, "Remove")) {
+  if (await confirmDialog(`Remove the quota of ${path}? No znodes will be deleted.`, "Remove")) {
     await change("DELETE", "quotas", { path });
     await refresh();
   }

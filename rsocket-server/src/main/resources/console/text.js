@@ -65,8 +65,8 @@ export function createElement(tag, content, attributes = {}) {
 }
 
 /**
- * Creates a button. The label must name the target of the action. Otherwise, update() could keep an identical old
- * button whose click handler acts on a different target.
+ * Creates a button. The label must name what the button acts on, such as a path. Otherwise, update() could mistake an
+ * old button for this one and keep it, although the old button acts on something else.
  */
 export function button(text, label, action) {
   const element = createElement("button", text, { type: "button", "aria-label": escapeInvisible(label) });
@@ -100,7 +100,10 @@ export const reporting = (id, action) => async event => {
   }
 };
 
-/** Shows a confirmation dialog with a text or a form field, and resolves to whether the user confirmed. */
+/**
+ * Shows a confirmation dialog, and resolves to true if the user confirms. The optional `content` is a text or form
+ * field to show with the question.
+ */
 export function confirmDialog(question, confirmLabel, content) {
   const dialog = $("question");
   const isText = typeof content === "string";

@@ -131,15 +131,15 @@ async function read(branch) {
 }
 
 /**
- * Keeps the selected znode visible in a partial list of children. If the child on the path to that znode is missing
- * from `items`, this function inserts it at the front.
+ * Keeps the selected znode visible when `items` lists only some of the parent's children. If the selected znode or its
+ * ancestor is among the omitted children, this function inserts that child at the front.
  */
 async function addChosen(parent, items) {
   const prefix = childOf(parent, "");
   const name = chosen?.startsWith(prefix) && chosen.slice(prefix.length).split("/")[0];
   if (name && !items.some(item => item.name === name)) {
     await get("znodes", { path: prefix + name, limit: 1 })
-      .then(({ stat }) => items.unshift({ name, stat }), () => {}); // the znode's panel reports the failure
+      .then(({ stat }) => items.unshift({ name, stat }), () => {}); // the editor shows the error
   }
 }
 

@@ -42,7 +42,7 @@ const changing = (action, place = "users-error") => reporting(place, () => actio
 const pageOf = name => "users/" + encodeURIComponent(name);
 
 async function add() {
-  const warning = "Once there is a user, only operators may change settings and members, or list clients.";
+  const warning = "After you add the first user, only operators may change settings, change the ensemble's members, or list clients.";
   if (!isFirst || await confirmDialog(warning, "Add user")) {
     await change("POST", pageOf($("user-name").value), {}, $("user-password").value);
     $("add-user").reset();
@@ -57,7 +57,7 @@ async function setPassword(name) {
 }
 
 async function addToken(name) {
-  const program = await promptDialog(`Name the program that will use the new token of ${name}. Any existing token for that program will be revoked.`, "Create token");
+  const program = await promptDialog(`Enter the name of the program that will use the new token. If ${name} already has a token for that program, the old token will be revoked.`, "Create token");
   if (program !== null) {
     showToken(name, (await change("POST", pageOf(name), { program })).token);
     $("hide-token").focus();

@@ -16,7 +16,7 @@ const RELOAD_DELAY_MILLIS = 300;
 
 let timer = null;
 let selectedPath = null; // the path that the user selected; its znode may still be loading
-let displayedPath = null; // equals selectedPath once that znode has been displayed; null until then
+let displayedPath = null; // the selected path if its znode has been displayed, otherwise null
 let loaded = null; // the znode as last read, or null
 
 export function start() {
@@ -44,7 +44,9 @@ const fromField = (typed, text) => (text.includes("\r\n") ? typed.replaceAll("\n
 
 const hasMixedLineEnds = text => fromField(forField(text), text) !== text;
 
-/** Selects a znode, unless the user wants to keep unsaved edits. Resolves to whether it is selected. */
+/**
+ * Selects a znode, unless the user chooses to stay with unsaved edits. Resolves to true if the znode is now selected.
+ */
 export async function show(path) {
   if (loaded?.path === path && selectedPath === path) {
     scheduleReload();
@@ -125,7 +127,7 @@ async function reload() {
   try {
     const now = await load(path, loaded);
     if (!isStillShown()) {
-      scheduleReload(); // the view changed during the request, and may be stale
+      scheduleReload(); // the displayed znode changed during the request, so discard this result
     } else if (!isEdited() || loaded.path !== path) {
       fill(now);
     } else {
@@ -139,7 +141,7 @@ async function reload() {
   }
 }
 
-/** Reports a missing znode as deleted only if it was displayed before. */
+/** Shows that the znode does not exist. If it was displayed earlier, the message says that it has been deleted. */
 function missing(path, reason) {
   if (displayedPath !== path) {
     empty(path, reason);
@@ -151,7 +153,7 @@ function missing(path, reason) {
 }
 
 const describeChange = (before, now) => (now.stat.czxid === before.stat.czxid
-  ? `changed meanwhile: it is at version ${now.stat.version}`
+  ? `changed meanwhile: it is now at version ${now.stat.version}`
   : "been deleted and created again");
 
 function showNotice(notice) {
@@ -190,7 +192,7 @@ function hint(znode) {
     return "The value is too large to edit here. " + first(znode.bytes.length);
   }
   if (hasMixedLineEnds(loaded.text)) {
-    return "The value has line endings that the editor cannot preserve, so it cannot be edited here.";
+    return "The value cannot be edited here, because the editor cannot preserve its line endings.";
   }
   return isPlain(loaded.text) ? "" : "The value has invisible characters. The JSON view shows them escaped.";
 }

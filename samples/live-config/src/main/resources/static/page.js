@@ -124,7 +124,7 @@ function newRow(first) {
         loadEntry(latest);
       }
     } else if (latest.changed !== base.changed) {
-      showMessage(answer.words + " Now it is “" + latest.value + "”. Save again to replace that.", false);
+      showMessage(answer.words + " Now it is “" + latest.value + "”. Save again to overwrite that value.", false);
       base = latest;
     } else {
       showMessage(answer.words, false);

@@ -28,8 +28,8 @@ final class CacheSubscription implements Subscription {
     private final AtomicLong demand = new AtomicLong();
 
     /**
-     * Counts the requests to emit that have not been handled yet; only the thread that raises it from 0 emits. Starts
-     * at 1, so that nothing is emitted until {@link #begin} is called after {@code onSubscribe}.
+     * The number of pending calls to {@link #emit}. Only the thread that raises this counter from 0 delivers changes.
+     * Starts at 1, so that nothing is emitted until {@link #begin} is called after {@code onSubscribe}.
      */
     private final AtomicInteger wip = new AtomicInteger(1);
 

@@ -56,7 +56,8 @@ final class ChildrenListing {
     }
 
     /**
-     * Releases the peer's point-in-time view after a cancellation. Best effort: the peer also times out unused views.
+     * Releases the peer's point-in-time view of the children after the listing is cancelled. Best effort: the peer also
+     * times out unused views.
      */
     private void unpin() {
         Long held = pin;

@@ -13,14 +13,17 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** Reads a value that may not fit in one response, requesting each part once the previous one has been consumed. */
+/** Reads a large value in chunks, requesting each chunk once the previous one has been consumed. */
 final class ChunkedRead {
     /**
-     * The maximum size of one part. Parts are kept small so that they do not delay other responses on the connection.
+     * The maximum size of one chunk of a large value. Chunks are kept small so that they do not delay other responses
+     * on the connection.
      */
     static final int PART_BYTES = 256 << 10;
 
-    /** The maximum number of times a read starts over because the value was replaced between two parts. */
+    /**
+     * The maximum number of times a read starts over because the value was replaced while its chunks were being read.
+     */
     private static final int RETRIES_MAX = 4;
 
     private final ClientSession session;

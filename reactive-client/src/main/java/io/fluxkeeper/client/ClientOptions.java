@@ -51,7 +51,7 @@ public record ClientOptions(
         positive("connectTimeout", connectTimeout);
         require(
                 !requestTimeout.isNegative() && requestTimeout.compareTo(DURATION_MAX) <= 0,
-                "requestTimeout must be zero (no limit) to 365 days, not " + requestTimeout);
+                "requestTimeout must be between zero (no limit) and 365 days, not " + requestTimeout);
         positive("retryDelayMin", retryDelayMin);
         positive("retryDelayMax", retryDelayMax);
         require(

@@ -107,9 +107,9 @@ public final class EnsembleMembers {
     private static Member known(ServerReply.Member member) {
         String address = member.address();
         if (address == null) {
-            throw new IllegalArgumentException(
-                    "the address of peer " + member.peer() + " is unknown to the connected peer: add " + member.peer()
-                            + "=HOST:PEERPORT:CLIENTPORT or " + member.peer() + "=none");
+            throw new IllegalArgumentException("the connected peer does not know the address of peer " + member.peer()
+                    + ". Supply the address as " + member.peer()
+                    + "=HOST:PEERPORT:CLIENTPORT, or remove the member with " + member.peer() + "=none");
         }
         if (isWithoutPeers(address)) {
             throw new IllegalArgumentException(

@@ -37,7 +37,7 @@ public final class FluxkeeperAdmin {
         return root.checked(() -> new QuotaZnodes(client.withoutRoot(), root.resolve(path)).set(limits));
     }
 
-    /** Removes the quota of a subtree. Fails with {@link NoNodeException} if it has none. */
+    /** Removes the quota of a subtree. Fails with {@link NoNodeException} if no quota is set. */
     public Mono<Void> deleteQuota(String path) {
         return root.checked(() -> new QuotaZnodes(client.withoutRoot(), root.resolve(path)).delete());
     }

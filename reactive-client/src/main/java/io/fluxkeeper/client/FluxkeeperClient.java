@@ -147,7 +147,8 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     public Flux<ZnodePath> ephemerals() {
         return root.checkedFlux(() -> {
             if (!session.options().session()) {
-                throw new IllegalArgumentException("this client has no session, and owns no ephemeral znodes");
+                throw new IllegalArgumentException(
+                        "cannot list this client's ephemeral znodes, because the client" + " has no session");
             }
             return ownedAfter(null)
                     .expand(page -> page.more()
@@ -211,7 +212,8 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /**
-     * Like {@link #watch(WatchSpec)}, and signals that the watch has begun: every change made after that is reported.
+     * Like {@link #watch(WatchSpec)}, but also calls {@code onStart} once the watch is active. Every change made after
+     * that call is reported.
      *
      * @param onStart runs once per subscription, on the client's event loop, before the first event
      */

@@ -237,8 +237,9 @@ public final class FluxkeeperClientBuilder {
 
     /**
      * Makes the client survive session expiry by opening a new session. Watches, observations and caches miss nothing,
-     * and calls wait up to their {@code requestTimeout}. Only in-flight writes fail, because they must not be applied
-     * twice. The old session's ephemeral znodes are gone; {@link FluxkeeperClient#sessionEvents} reports the loss.
+     * and calls wait up to their {@code requestTimeout}. Only in-flight writes fail, because resending them in the new
+     * session could apply them twice. The old session's ephemeral znodes are gone;
+     * {@link FluxkeeperClient#sessionEvents} reports the loss.
      */
     public FluxkeeperClientBuilder lasting() {
         lasting = true;

@@ -20,8 +20,8 @@ import reactor.core.publisher.Mono;
 /** Assembles a znode's history, or one past value, from the pages of {@code znode.history}. */
 record HistoryReader(ClientSession session, ZnodePath path) {
     /**
-     * The freshness of a read at a caller-supplied zxid. The peer must catch up first: the zxid may come from another
-     * peer, and a lagging peer would reject it as being in the future.
+     * A read at a caller-supplied zxid is linearizable, which makes the peer catch up first. The zxid may come from
+     * another peer, and a lagging peer would reject it as being in the future.
      */
     private static final Freshness FOR_GIVEN_ZXID = Freshness.linearizable();
 
@@ -64,7 +64,8 @@ record HistoryReader(ClientSession session, ZnodePath path) {
                 throw new BadRequestException(
                         ErrorCode.BAD_ARGUMENTS,
                         "no readable value of " + path + " is known at zxid " + at
-                                + ": it did not exist then, or was written before " + found.keptFrom()
+                                + ": either the znode did not exist then, or its value was written before zxid "
+                                + found.keptFrom()
                                 + ", where the history begins",
                         null);
             }
@@ -91,7 +92,10 @@ record HistoryReader(ClientSession session, ZnodePath path) {
         return ErrorResponses.exceptionOf(ServerReply.Refused.at(page.zxid(), code, path.value(), path + why), 0);
     }
 
-    /** Reads pages until they hold {@code limit} entries or the log ends, and merges them. */
+    /**
+     * Reads history pages and merges them into one response. Stops at {@code limit} entries or at the end of the
+     * history.
+     */
     private Mono<ServerReply.History> collect(
             @Nullable Zxid at, int limit, int offset, int length, Freshness freshness) {
         return Mono.defer(() -> {
@@ -118,7 +122,8 @@ record HistoryReader(ClientSession session, ZnodePath path) {
                         rejected -> rejected.code() == ErrorCode.UNKNOWN_ROUTE
                                 ? new BadRequestException(
                                         ErrorCode.UNIMPLEMENTED,
-                                        "the connected peer runs an older release without znode history; upgrade it, or connect to a newer peer",
+                                        "the connected peer runs an older release without znode history; upgrade that"
+                                                + " peer or connect to a newer one",
                                         rejected)
                                 : rejected);
     }

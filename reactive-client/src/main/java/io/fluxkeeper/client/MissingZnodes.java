@@ -62,14 +62,15 @@ final class MissingZnodes {
                 .flatMap(path -> client.raw()
                         .create(path.value(), null)
 
-                        // Ignore a rejected create: the znode exists, or access is denied. If the client has no live
-                        // session, however, its credentials were rejected, so retry.
+                        // In a live session, a rejection means that the znode exists or access is denied, so ignore it.
+                        // Without a live session, it means that authentication failed, so retry.
                         .onErrorComplete(failure -> failure instanceof RefusedException
                                 && !client.leaseLeft().isZero()))
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY)
                         .filter(failure ->
                                 failure instanceof RetryableException || failure instanceof RefusedException))
-                .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error
+                // Ignore other failures: the application will get the same error from its own calls.
+                .onErrorComplete(FluxkeeperException.class)
                 .subscribe();
     }
 

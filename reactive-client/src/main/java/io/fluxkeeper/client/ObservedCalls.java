@@ -24,7 +24,7 @@ final class ObservedCalls implements CallObserver {
     private static final String NAME = "fluxkeeper.calls";
 
     /**
-     * The key under which Micrometer stores the parent observation in the Reactor context. The value is duplicated
+     * The key under which Micrometer stores the parent observation in the Reactor context. The constant is duplicated
      * here, because loading the Micrometer class that defines it would require an additional library.
      */
     private static final String PARENT = "micrometer.observation";

@@ -8,13 +8,13 @@ public final class OutcomeUnknownException extends FluxkeeperException {
 
     private final long cxid;
 
-    /** @param cxid the write's sequence number in its session, or 0 if it has none */
+    /** @param cxid the write's sequence number in its session, or 0 if no number was assigned */
     public OutcomeUnknownException(long cxid, String why, @Nullable Throwable cause) {
         super((cxid == 0 ? "the write" : "write " + cxid) + " may or may not have been applied: " + why, cause);
         this.cxid = cxid;
     }
 
-    /** The write's sequence number in its session, or 0 if it has none. */
+    /** The write's sequence number in its session, or 0 if no number was assigned. */
     public long cxid() {
         return cxid;
     }

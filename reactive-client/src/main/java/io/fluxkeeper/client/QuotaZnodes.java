@@ -62,8 +62,8 @@ final class QuotaZnodes {
     }
 
     /**
-     * Whether the multi failed because the quota's target znode does not exist, which operation 0 checks. Otherwise the
-     * missing znode is the one that stores the limits.
+     * Whether the multi failed at operation 0, which checks that the quota's target znode exists. If false, the missing
+     * znode is the one that stores the quota's limits.
      */
     private static boolean isTargetMissing(NoNodeException missing) {
         return Integer.valueOf(0).equals(missing.failedOperation());

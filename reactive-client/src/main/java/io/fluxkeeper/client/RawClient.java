@@ -113,7 +113,8 @@ public final class RawClient {
             }
             Operation.Create create = RootPrefixer.create(root, spec.operation());
             if (create.mode().isEphemeral() && !session.options().session()) {
-                throw new IllegalArgumentException("an ephemeral znode needs a session; this client has none");
+                throw new IllegalArgumentException(
+                        "an ephemeral znode needs a session, but this client was built" + " withoutSession()");
             }
             return session.write(
                     Routes.ZNODE_CREATE,
@@ -169,7 +170,10 @@ public final class RawClient {
         return root.checked(() -> new HistoryReader(session, root.resolve(path)).list(at, limit, freshness));
     }
 
-    /** Like {@link ZnodeHandle#getAt}, but fails with {@link NoNodeException} if the znode was deleted. The reply has the zxid of the revision. */
+    /**
+     * Like {@link ZnodeHandle#getAt}, but fails with {@link NoNodeException} if the znode had been deleted by the given
+     * zxid. The reply has the zxid of the revision.
+     */
     public Mono<ServerReply.Data> getAt(String path, Zxid at) {
         return root.checked(() -> new HistoryReader(session, root.resolve(path)).valueAt(at));
     }
@@ -416,7 +420,8 @@ public final class RawClient {
     public Mono<ServerReply.MultiDone> multi(List<Operation> operations) {
         return root.checked(() -> {
             if (!session.options().session()) {
-                new ClientRequest.Multi(operations, null); // throws on an ephemeral create, which needs a session
+                // The constructor only validates here: it rejects ephemeral creates, which require a session.
+                new ClientRequest.Multi(operations, null);
             }
             List<Operation> all = RootPrefixer.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {

@@ -112,7 +112,10 @@ record RootPath(ZnodePath top) {
                 : ErrorResponses.exceptionOf(refused, 0);
     }
 
-    /** Returns the client path, or null for a znode outside the root, such as an ancestor whose quota is exceeded. */
+    /**
+     * Converts an absolute path to a client path. Returns null if the znode is outside the client's root, as when a
+     * quota error names an ancestor of the root.
+     */
     private @Nullable String relativeIfInside(@Nullable String path) {
         return path != null && (path + "/").startsWith(top + "/") ? relative(path) : null;
     }

@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Flux;
 
-/** Closes clients at JVM shutdown, so that other clients need not wait for their sessions to expire. */
+/**
+ * Closes this JVM's clients at shutdown, so that their locks and ephemeral znodes are released without waiting for
+ * session expiry.
+ */
 final class ShutdownHookCloser {
     /** The maximum time that JVM shutdown waits for the clients to close. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);

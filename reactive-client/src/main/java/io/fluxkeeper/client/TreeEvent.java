@@ -16,9 +16,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of a watch or an observation, usually a {@link Changed}. An observation starts with the full current state,
- * and any stream sends the full state if the changes it missed are no longer retained. The full state consists of
- * {@link Reset}, a {@link Present} for each znode, and {@link Exact}.
+ * An event of a watch or an observation, usually a {@link Changed}. An observation starts with the full current state.
+ * Both kinds of stream also emit the full state if they have missed changes that the service no longer retains. The
+ * full state consists of {@link Reset}, a {@link Present} for each znode, and {@link Exact}.
  *
  * <p>In JSON, for example when a web service forwards events, the field {@code item} holds the event type as the API
  * names it: {@code changed}, {@code reset}, {@code present} or {@code exact}.

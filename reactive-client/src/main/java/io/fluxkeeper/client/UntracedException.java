@@ -3,7 +3,10 @@ package io.fluxkeeper.client;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** An exception without a stack trace, which would show an event loop rather than the caller. */
+/**
+ * An exception without a stack trace. A trace would be useless, because it would show the event loop rather than the
+ * caller.
+ */
 public abstract class UntracedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -103,7 +103,8 @@ public final class UserAccounts {
                             .then(change(name, account -> account.withToken(tokenName, token)))
                             .thenReturn(token);
                 })
-                .subscribeOn(Schedulers.boundedElastic()); // SecureRandom reads a file
+                // SecureRandom reads a file and may block, so it must not run on the event loop.
+                .subscribeOn(Schedulers.boundedElastic());
     }
 
     /** Revokes a token and closes the connections authenticated with it. Does nothing if there is no such token. */
@@ -130,7 +131,8 @@ public final class UserAccounts {
                 .then(once.retryWhen(Retry.max(RETRIES_MAX)
                         .filter(BadVersionException.class::isInstance)
                         .onRetryExhaustedThrow((retries, last) -> last.failure())))
-                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments); // e.g. too many tokens
+                // A change is invalid if, for example, the user would have too many tokens.
+                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments);
     }
 
     private static Mono<Void> validateName(String name) {

@@ -31,7 +31,8 @@ public record WatchSpec(
         boolean conflated) {
     public WatchSpec {
         if (depth != null && (depth < 0 || scope != WatchScope.SUBTREE)) {
-            throw new IllegalArgumentException("watch depth must be 0 or more and requires a subtree watch, but is "
+            throw new IllegalArgumentException("a watch depth must be 0 or more and is allowed only for a subtree"
+                    + " watch; got depth "
                     + depth + " with scope " + scope);
         }
         types = types == null ? null : Set.copyOf(types);
@@ -78,7 +79,8 @@ public record WatchSpec(
     }
 
     /**
-     * Returns a copy that reports only these event types. While the full state is being sent, all types are reported.
+     * Returns a copy that reports only these event types. The filter does not apply during a resync, when the service
+     * sends the full state.
      */
     public WatchSpec only(EventType... wanted) {
         return new WatchSpec(path, scope, depth, Set.of(wanted), from, withData, withStat, conflated);

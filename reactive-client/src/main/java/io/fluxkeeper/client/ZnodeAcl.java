@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A znode's access control list.
  *
- * @param entries only {@link Acl#OPEN} if access is unrestricted
+ * @param entries the ACL entries; a single {@link Acl#OPEN} entry if access is unrestricted
  * @param version the ACL version, for conditional changes
  */
 public record ZnodeAcl(List<Acl> entries, int version) {

@@ -70,8 +70,8 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Waits until the peer is as up to date as this handle requires, by reading the stat. Used before requests that
-     * have no freshness parameter: a client's next read never sees older state than its previous one.
+     * Reads the stat with this handle's freshness, to make the peer catch up. Call this method before a request that
+     * has no freshness parameter. That request is then at least as fresh, because a client's reads are monotonic.
      */
     private Mono<?> catchUp() {
         return freshness instanceof Freshness.Local ? Mono.empty() : stat();
@@ -134,8 +134,8 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Streams large data in parts of at most this size. Fails with {@link NoNodeException} if the znode does not exist,
-     * and with {@link ValueChangedException} if the data is replaced meanwhile.
+     * Streams large data in chunks of at most {@code bytesMax} bytes. Fails with {@link NoNodeException} if the znode
+     * does not exist, and with {@link ValueChangedException} if the data is replaced meanwhile.
      */
     public Flux<byte[]> getInParts(int bytesMax) {
         return client.raw().getInParts(path.value(), bytesMax, freshness).mapNotNull(ServerReply.Data::data);

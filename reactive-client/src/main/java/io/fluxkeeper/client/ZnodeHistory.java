@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revisions newest first
  * @param next the zxid at which to continue for older revisions; null if there are none
- * @param keptFrom the oldest transaction that the history covers; only the current value can be older
+ * @param keptFrom the oldest transaction that the history covers; the current value is included even if it was written
+ *     earlier
  */
 public record ZnodeHistory(
         List<Revision> revisions, @Nullable Zxid next, Zxid keptFrom) {

@@ -29,10 +29,10 @@ class ClientOptionsTest {
                         "connectTimeout must be positive and at most 365 days, not PT8784H"),
                 wrong(
                         b -> b.requestTimeout(Duration.ofSeconds(-1)),
-                        "requestTimeout must be zero (no limit) to 365 days, not PT-1S"),
+                        "requestTimeout must be between zero (no limit) and 365 days, not PT-1S"),
                 wrong(
                         b -> b.requestTimeout(Duration.ofSeconds(Long.MAX_VALUE)),
-                        "requestTimeout must be zero (no limit) to 365 days, not PT2562047788015215H30M7S"),
+                        "requestTimeout must be between zero (no limit) and 365 days, not PT2562047788015215H30M7S"),
                 wrong(
                         b -> b.retryDelay(Duration.ofSeconds(2), Duration.ofSeconds(1)),
                         "retryDelayMax (PT1S) must be at least retryDelayMin (PT2S)"),

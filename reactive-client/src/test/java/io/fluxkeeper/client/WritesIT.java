@@ -256,7 +256,7 @@ class WritesIT {
         send(client.raw().set("/waits", null));
         assertThatThrownBy(() -> get(call(client.raw().set("/refused", null))))
                 .isInstanceOf(TooBusyException.class)
-                .hasMessage("1 calls are pending, which is the limit; slow down and retry");
+                .hasMessage("1 calls are pending, which is this client's limit; slow down and retry");
     }
 
     @Test
@@ -379,7 +379,8 @@ class WritesIT {
                         "the write may or may not have been applied: the connection was lost before the response arrived");
         assertThatThrownBy(() -> get(call(client.raw().create("/e", null, CreateMode.EPHEMERAL))))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessage("BAD_ARGUMENTS: an ephemeral znode needs a session; this client has none");
+                .hasMessage(
+                        "BAD_ARGUMENTS: an ephemeral znode needs a session, but this client was built withoutSession()");
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(5)));
         send(client.raw().get("/a"));

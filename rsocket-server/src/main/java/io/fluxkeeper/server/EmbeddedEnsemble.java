@@ -133,8 +133,8 @@ public final class EmbeddedEnsemble {
                 .min(Comparator.comparing((Map.Entry<PeerId, FluxkeeperServer> peer) ->
                                 peer.getKey().equals(changing))
                         .thenComparing(peer -> !peer.getValue().status().serving()))
-                .orElseThrow(
-                        () -> new IllegalStateException("no peer is running; start one before changing the members"));
+                .orElseThrow(() ->
+                        new IllegalStateException("no peer is running; start a peer before changing the members"));
         String token = Files.readString(chosen.getValue().dataDirectory().resolve(Operators.TOKEN_FILE));
         return FluxkeeperClient.builder()
                 .addresses(chosen.getValue().clientAddress().toString())

@@ -28,15 +28,18 @@ import picocli.CommandLine.ParameterException;
 
 /** The server's entry point: reads the flags and the configuration file, and runs a peer until it stops. */
 public final class Main {
-    /** The peer stopped on request. */
+    /** The exit code when the peer stopped on request. */
     static final int OK = 0;
-    /** Startup failed: a port is in use, or the data directory is locked or belongs to another peer or ensemble. */
+    /**
+     * The exit code when startup failed: a port is in use, or the data directory is locked or belongs to another peer
+     * or ensemble.
+     */
     public static final int CANNOT_START = 1;
-    /** The configuration is invalid. */
+    /** The exit code when the configuration is invalid. */
     public static final int WRONG_CONFIGURATION = 2;
-    /** The backup command could not reach the peer, or lost the connection. */
+    /** The exit code when the backup command could not reach the peer or lost the connection. */
     public static final int NOT_REACHED = 3;
-    /** A component failed while the peer was running; EX_SOFTWARE in sysexits.h. */
+    /** The exit code when a component failed while the peer was running (EX_SOFTWARE in sysexits.h). */
     public static final int FAILED = 70;
 
     /**
@@ -46,8 +49,8 @@ public final class Main {
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
     /**
-     * The server makes Netty pool large buffers if the heap has at least this size. By default, Netty pools them only
-     * if the heap exceeds 512 MiB; otherwise it allocates and clears a new buffer every time.
+     * The heap size from which the server makes Netty pool large buffers. By default, Netty pools them only if the heap
+     * exceeds 512 MiB. Without pooling, Netty allocates and clears a new buffer every time.
      */
     private static final long POOLING_HEAP_MIN = 384L << 20;
 

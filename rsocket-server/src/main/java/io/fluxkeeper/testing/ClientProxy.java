@@ -19,8 +19,8 @@ import reactor.netty.tcp.TcpClient;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * A TCP proxy between one client and the peers, which can simulate a partition. It listens on one port of 127.0.0.1 per
- * initial peer, and forwards to the current members after a membership change.
+ * A TCP proxy that can simulate a partition between one client and the peers. It opens one port on 127.0.0.1 for each
+ * peer that exists when it is created. After a membership change, those ports forward to the current members.
  */
 final class ClientProxy {
     private static final String LOOPBACK = "127.0.0.1";

@@ -86,7 +86,8 @@ public final class FluxkeeperExtension
     /**
      * Creates an extension with the given number of peers.
      *
-     * @param count 3 for an ensemble that survives the loss of its leader, 1 for the fastest startup
+     * @param count the number of peers: 3 for an ensemble that survives the loss of its leader, 1 for the fastest
+     *     startup
      */
     public static FluxkeeperExtension peers(int count) {
         if (count < 1) {
@@ -138,7 +139,7 @@ public final class FluxkeeperExtension
             CURRENT.set(ended.outer());
         }
         synchronized (this) {
-            if (scopes > 0 && --scopes == 0) { // already 0 if the ensemble failed to start
+            if (scopes > 0 && --scopes == 0) { // scopes is already 0 if the ensemble failed to start
                 closeAll(owner -> true);
                 stop();
             }
@@ -151,7 +152,7 @@ public final class FluxkeeperExtension
                 .map(Map.Entry::getKey)
                 .toList();
         if (!toClose.isEmpty() && !hasMajority()) {
-            restartKilled(); // without a quorum, closing each session would time out
+            restartKilled(); // restore the quorum first, or closing the sessions would time out
         }
         toClose.forEach(this::close);
     }
@@ -213,7 +214,7 @@ public final class FluxkeeperExtension
         if (!hasMajority()) {
             int all = ensemble().peers().size();
             throw new IllegalStateException((all - running()) + " of " + all
-                    + " peers are killed, and without a majority no client can connect: call restartKilled() first");
+                    + " peers have been killed, so the ensemble has no quorum; call restartKilled() first");
         }
     }
 

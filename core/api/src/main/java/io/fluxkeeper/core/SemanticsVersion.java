@@ -27,7 +27,7 @@ public final class SemanticsVersion {
      */
     public static final int HISTORY_IN_CHANGES = 4;
 
-    /** From this version on, ACLs can be changed, and are enforced if the ensemble's settings enable them. */
+    /** From this version on, ACLs can be changed. They are also enforced if the ensemble's settings enable access control. */
     public static final int ACCESS_CONTROL = 4;
 
     /** Adds znodes with a time to live. */
@@ -79,13 +79,13 @@ public final class SemanticsVersion {
     public static final int CHANGE_LOG_TRUNCATION = 6;
 
     /**
-     * Peers send health reports to any peer whose release supports this version, even if the ensemble has not activated
+     * Adds health reports. Peers send them to any peer whose release supports this version, even if the ensemble has not activated
      * the version.
      */
     public static final int HEALTH_REPORTS = 6;
 
     /**
-     * A peer announces its address if its release supports this version, even if the ensemble has not activated the
+     * Adds address announcements. A peer announces its address if its release supports this version, even if the ensemble has not activated the
      * version.
      */
     public static final int ADDRESS_ANNOUNCEMENTS = 6;

@@ -64,11 +64,11 @@ final class SessionBudget {
         long held = (long) attachedOn.apply(writer.connection()).size()
                 + openingByConnection.getOrDefault(writer.connection(), 0);
         if (!FairShare.admits(capacity, used, held, 1)) {
-            return used + limit + ", and the remaining slots are reserved for connections with few sessions";
+            return used + limit + ", and the remaining capacity is reserved for connections with few sessions";
         }
         boolean greedyAddress = countByAddress.getOrDefault(writer.address(), 0) >= capacity / 2;
         return greedyAddress && used >= capacity - capacity / ADDRESS_RESERVE_DIVISOR
-                ? used + limit + ", and the remaining slots are reserved for client addresses other than "
+                ? used + limit + ", and the remaining capacity is reserved for client addresses other than "
                         + writer.address()
                 : null;
     }

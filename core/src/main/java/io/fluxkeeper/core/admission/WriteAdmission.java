@@ -131,7 +131,8 @@ public final class WriteAdmission {
             return RETRY;
         }
         String message = "This write exceeds the quota of " + PathLimits.shown(quota.path())
-                + ". Long paths and ACLs count toward the byte limit, and each KiB of them counts as one znode";
+                + ". Long paths and ACLs count toward the byte limit, and also toward the znode limit (one"
+                + " znode per KiB)";
         peer.limitReached("quota", message);
         return new Rejection(ErrorCode.QUOTA_EXCEEDED, "", message);
     }

@@ -43,8 +43,7 @@ import java.util.TreeSet;
  */
 public final class Restoration {
     /**
-     * The lowest journal format that a restore writes. This format deliberately locks out older releases, because they
-     * would let peers with empty data directories elect a leader that lacks the backup.
+     * The lowest journal format version that a restore writes. Older releases cannot open this format, which is intended: they would let peers with empty data directories elect a leader that lacks the backup.
      */
     private static final int FORMAT_MIN = 6;
 
@@ -108,7 +107,8 @@ public final class Restoration {
     public StateMeta run(Source backup) throws IOException {
         if (!files.list().stream().allMatch(LOST_AND_FOUND::equals)) {
             throw new DataDirectoryException("The data directory " + files.location()
-                    + " is not empty: restore into a new one, so that nothing is overwritten.");
+                    + " is not empty: restore into a new or empty directory. A restore never overwrites"
+                    + " existing data.");
         }
         StateMachine state = load(backup);
         PeerRecovery.Options standalone = new PeerRecovery.Options(

@@ -17,8 +17,7 @@ public interface AtomicBroadcast {
     void handle(Input input, Effects effects);
 
     /**
-     * Whether entries are waiting for delivery. If so, the host should run another input batch, even if it has no new
-     * inputs.
+     * Whether entries are waiting for delivery. If so, the caller should run another input batch, even if there are no new inputs.
      */
     boolean hasMoreToDo();
 
@@ -75,7 +74,7 @@ public interface AtomicBroadcast {
 
     Effect.Status status();
 
-    /** Maps each serving follower to whether it may vote. Empty if this peer is not the leader. */
+    /** Returns the serving followers, each mapped to true if it may vote. Empty if this peer is not the leader. */
     default Map<PeerId, Boolean> servingFollowers() {
         return Map.of();
     }
@@ -84,7 +83,7 @@ public interface AtomicBroadcast {
     @Nullable JointConfig members();
 
     /**
-     * Explains why a leader transfer cannot happen right now; null if it can.
+     * Explains why a leader transfer cannot happen right now; returns null if the transfer can start.
      *
      * @param to the successor; null for any other peer
      */

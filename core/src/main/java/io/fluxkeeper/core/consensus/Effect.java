@@ -8,12 +8,12 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import org.jspecify.annotations.Nullable;
 
-/** An action that the consensus state machine asks its host to perform. The host must perform effects in the order in which they were emitted. */
+/** An action that the consensus state machine asks its host (the replica) to perform. The host must perform effects in the order in which they were emitted. */
 public sealed interface Effect {
     /** Calls the handler's method for this kind of effect. */
     void handledBy(Handler handler);
 
-    /** A visitor for effects. Adding a kind of effect causes a compile error in every host that does not handle it. */
+    /** A visitor for effects. Adding a kind of effect causes a compile error in every visitor that does not handle it. */
     interface Handler extends TransferHandler {
         void onPersist(Persist effect);
 
@@ -36,7 +36,7 @@ public sealed interface Effect {
         void onLeaderTransferDone(LeaderTransferDone effect);
     }
 
-    /** A step of a snapshot transfer, which the host performs. */
+    /** A step of a snapshot transfer, which the replica performs. */
     sealed interface SnapshotStep extends Effect {
         /** Like {@link #handledBy(Handler)}, for a handler of snapshot transfers only. */
         void handledBy(TransferHandler handler);
@@ -82,12 +82,11 @@ public sealed interface Effect {
     /** When a message may be sent. */
     enum When {
         /**
-         * The default. The host holds the message until all journal records emitted before it are durable, including
-         * the records of earlier steps.
+         * The default. The message is held back until all previously emitted journal records are durable, including those emitted for earlier inputs.
          */
         DURABLE,
         /**
-         * The host sends the message immediately, but never ahead of an earlier message in the same {@link PeerMessage.Lane}. Use this only for messages
+         * The replica sends the message immediately, but never ahead of an earlier message in the same {@link PeerMessage.Lane}. Use this only for messages
          * that make no claim about this peer's disk: proposals, commits, a leader's synchronization messages, pings,
          * forwarded requests, and votes based on durable state.
          */
@@ -110,7 +109,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Closes a link that is unusable, so that it gets re-established. */
+    /** Closes an unusable connection to a peer, so that the two peers reconnect. */
     record Disconnect(PeerId peer, long link, String reason) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -119,8 +118,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Asks the host to pin its last checkpoint, so that the checkpoint stays readable while another peer downloads it
-     * as a snapshot. The host responds with {@link Input.SnapshotPinned}.
+     * Asks the replica to pin its last checkpoint, so that the checkpoint stays readable while another peer downloads it
+     * as a snapshot. The replica responds with {@link Input.SnapshotPinned}.
      */
     record PinSnapshot(PeerId to, long link, long transfer) implements SnapshotStep {
         @Override
@@ -137,7 +136,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Downloads a pinned snapshot into a new file. The host responds with SnapshotFetched or SnapshotFetchFailed. */
+    /** Downloads a pinned snapshot into a new file. The replica responds with SnapshotFetched or SnapshotFetchFailed. */
     record FetchSnapshot(PeerId from, long link, long transfer, Zxid zxid, long digest) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {

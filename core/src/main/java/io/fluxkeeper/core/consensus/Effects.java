@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.consensus;
 
-/** Collects the effects of a step, in order. */
+/** Collects, in order, the effects that consensus emits while it handles one input or call. */
 public interface Effects {
     void emit(Effect effect);
 

@@ -54,7 +54,7 @@ public sealed interface Input {
         void onEndOfBatch();
     }
 
-    /** One unit of time has passed. A host that was paused sends a single tick for the whole pause. */
+    /** One unit of time has passed. After a process pause, consensus receives a single tick for the whole pause. */
     record Tick() implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -70,12 +70,12 @@ public sealed interface Input {
      * @param sendsMembershipState whether the other peer supports {@link MembershipState}; early releases do not
      */
     record LinkUp(PeerId peer, long link, int supportedVersion, boolean sendsMembershipState) implements Input {
-        /** A link to a peer that reports no semantics version. */
+        /** Creates the input for a connection to a peer that reports no semantics version. */
         public LinkUp(PeerId peer, long link) {
             this(peer, link, SemanticsVersion.FOUNDING);
         }
 
-        /** A link to a peer that does not support {@link MembershipState}. */
+        /** Creates the input for a connection to a peer that does not support {@link MembershipState}. */
         public LinkUp(PeerId peer, long link, int supportedVersion) {
             this(peer, link, supportedVersion, false);
         }
@@ -86,7 +86,7 @@ public sealed interface Input {
         }
     }
 
-    /** The link is down. Messages that it has not delivered are lost. */
+    /** The connection to a peer has closed. Messages still in transit on it are lost. */
     record LinkDown(PeerId peer, long link) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -157,12 +157,12 @@ public sealed interface Input {
      */
     record SnapshotFetched(long transfer, String file, Zxid zxid, long chain, long digest, Lineage lineage)
             implements Input {
-        /** A snapshot that contains all changes of the current state. */
+        /** Creates the input for a snapshot that is known to contain all of this peer's changes. */
         public SnapshotFetched(long transfer, String file, Zxid zxid, long chain, long digest) {
             this(transfer, file, zxid, chain, digest, Lineage.GOES_ON);
         }
 
-        /** Returns a copy with the result of the lineage check. */
+        /** Returns a copy with the given lineage, which says whether the snapshot contains all of this peer's changes. */
         public SnapshotFetched of(Lineage found) {
             return new SnapshotFetched(transfer, file, zxid, chain, digest, found);
         }
@@ -210,7 +210,7 @@ public sealed interface Input {
 
     /**
      * Reports how long this process was paused (stopped, throttled or collecting garbage) during the last second or so.
-     * If several measurements in a row are below {@link #NOTABLE_PERCENT}, the host may report only the first.
+     * If several measurements in a row are below {@link #NOTABLE_PERCENT}, all but the first may go unreported.
      *
      * @param percent the percentage of the measured time for which the process was paused
      */

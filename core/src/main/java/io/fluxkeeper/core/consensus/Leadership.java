@@ -26,7 +26,7 @@ public interface Leadership extends PeerRole {
 
     long quorumHeardAt();
 
-    /** Maps each serving follower to whether it may vote. */
+    /** Returns the serving followers, each mapped to true if it may vote. */
     Map<PeerId, Boolean> servingFollowers();
 
     /** Starts a leader transfer to the given peer (null for any), unless one is already in progress. */

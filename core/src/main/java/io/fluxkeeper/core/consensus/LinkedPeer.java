@@ -33,7 +33,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     public final Ensemble ensemble;
     public final Bootstrap bootstrap;
     public final VoterTracker voterTracker;
-    /** The level of free disk space that the host last reported. */
+    /** The level of free disk space that the replica last reported. */
     private DiskSpaceLevel diskSpace = DiskSpaceLevel.PLENTY;
 
     private final TreeMap<PeerId, Long> links = new TreeMap<>();
@@ -49,7 +49,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     private final TreeSet<PeerId> membershipStatePeers = new TreeSet<>();
 
     /**
-     * The voting configuration last reported to the host. It starts as the configuration recovered from disk, so that
+     * The voting configuration last reported to the replica. The initial value is the configuration recovered from disk, so that
      * only later changes are reported.
      */
     private @Nullable JointConfig reportedConfig;
@@ -168,7 +168,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         effects.emit(effect);
     }
 
-    /** The id of the link to the peer; 0 if it is not connected. */
+    /** The id of the connection to the given peer; 0 if that peer is not connected. */
     public final long linkTo(PeerId peer) {
         return links.getOrDefault(peer, 0L);
     }
@@ -178,7 +178,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         return links.keySet();
     }
 
-    /** Registers the link and sends the handshake messages. */
+    /** Registers a new connection to a peer and sends the handshake messages. */
     public final void linkUp(Input.LinkUp up) {
         PeerId peer = up.peer();
         links.put(peer, up.link());
@@ -199,7 +199,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     final void onDuplicateId(Input.DuplicateId duplicate) {
         if (duplicateIdGuard.onReport(duplicate.by(), serves, now)) {
-            startElection(duplicate.why() + "; stop one of them. Until then, this process does not vote");
+            startElection(duplicate.why() + "; stop one of the two processes. Until then, this process does not vote");
         }
     }
 
@@ -285,9 +285,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Retries the bootstrap if this peer has no ensemble yet. Also suspends this peer if it is the only voter of its
-     * ensemble while another ensemble lists it as a member. In a larger ensemble, the need for a majority prevents a
-     * split brain; a sole voter is a majority by itself, so it needs this check.
+     * Retries the bootstrap if this peer has no ensemble yet. Also stops this peer from serving if it is its ensemble's only voter and a second ensemble lists it as a member. A sole voter is a majority by itself, so the majority rule cannot prevent that split brain.
      */
     private void checkClaims() {
         if (bootstrap.membership() == Membership.NONE) {
@@ -321,8 +319,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     final String recoveryNote() {
         String note = recovery.note();
         return note.isEmpty() && bootstrap.isVoter() && lacksInitialState()
-                ? "waiting for a peer that has the restored backup. If none is left, stop all peers, empty their data"
-                        + " directories and restore again"
+                ? "waiting for a peer that has the restored backup. If no peer has the backup any more, stop"
+                        + " all peers, empty their data directories and restore again"
                 : note;
     }
 
@@ -361,14 +359,14 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     @Override
     public final void onForcedConfigOverruled(PeerId to) {
         bootstrap.loseVote(this);
-        startElection(
-                "peer " + to + " overruled the membership forced by an unsafe recovery. Rejoining without a vote");
+        startElection("peer " + to + " reported a voting configuration that overrides the one forced by"
+                + " an unsafe recovery. Rejoining without a vote");
     }
 
     @Override
     public final void onRollbackDetected(PeerId by) {
         String why = "this data directory is a copy or was rolled back (peer " + by
-                + " has seen a newer run). Rejoining without a vote";
+                + " has seen a later start of this peer). Rejoining without a vote";
         bootstrap.loseVote(this);
         startElection(why);
     }
@@ -385,7 +383,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         send(peer, bootstrap.status(), Effect.When.DURABLE);
     }
 
-    /** Closes the link, so that the two peers start over on a new one. */
+    /** Closes the connection to the given peer, so that both peers start over on a new connection. */
     public final void disconnect(PeerId peer, String reason) {
         long link = linkTo(peer);
         if (link != 0) {

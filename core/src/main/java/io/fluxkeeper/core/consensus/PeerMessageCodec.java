@@ -5,10 +5,10 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 
 /** Serializes one family of {@link PeerMessage}s. Each message starts with a tag byte from the family's range. */
 public interface PeerMessageCodec {
-    /** Whether the tag byte belongs to this family. */
+    /** Whether this codec decodes the messages that start with the given tag byte. */
     boolean owns(int tag);
 
-    /** Writes the message with its tag. Returns false and writes nothing if the message is of another family. */
+    /** Writes the message with its tag. Returns false and writes nothing if this codec does not handle the message's type. */
     boolean write(PeerMessage message, BinaryWriter out);
 
     /**

@@ -29,7 +29,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private boolean started;
     /** The reason for the last role change, shown while this peer is not serving; may be empty. */
     private String note;
-    /** The last status emitted; null before the first step. */
+    /** The last status emitted; null until the first input has been handled. */
     private Effect.@Nullable Status lastStatus;
 
     /**
@@ -46,10 +46,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     // ---- hooks for the algorithm
 
-    /** Handles a message from a link that is still up. */
+    /** Handles a message from another peer. Not called for messages from a connection that has since closed. */
     protected abstract void received(PeerId from, PeerMessage message);
 
-    /** Called when a link is up and the handshake messages have been sent. */
+    /** Called when a connection to another peer is established and the handshake messages have been sent. */
     protected abstract void linkedUp(PeerId other);
 
     /** Handles {@link Input.SnapshotPinned}. */
@@ -66,21 +66,20 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected abstract long epoch();
 
     /**
-     * Whether this peer can rule out that it missed an unsafe recovery before the given epoch or ballot. It can in two
-     * cases. First, the epoch (or ballot round) is below 1,000, whereas an unsafe recovery adds at least 1,000. Second,
+     * Whether this peer is certain that it has not missed an unsafe recovery before the given epoch or ballot. Either of two conditions is sufficient. First, the epoch (or ballot round) is below 1,000, whereas an unsafe recovery adds at least 1,000. Second,
      * this peer has itself accepted entries from a leader with the same or a higher epoch or ballot.
      *
      * @param leadership the epoch or ballot in which a configuration was proposed
      */
     protected abstract boolean precedesAnyLoss(long leadership);
 
-    /** Called when a peer has sent its configuration. */
+    /** Called when another peer has sent its voting configuration. */
     protected void onMembershipState(PeerId from) {}
 
     /** Called on every tick, before the role's {@code tick}. */
     protected void ticked() {}
 
-    /** Called when a link goes down, before the role is notified. */
+    /** Called when the connection to another peer closes, before the role is notified. */
     protected void unlinked(PeerId other) {}
 
     /** Called at the end of an input batch, after the role is notified. */
@@ -88,7 +87,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     // ---- roles
 
-    /** Sets the initial role, which is entered in the first step. */
+    /** Sets the initial role, which is entered when the first input is handled. */
     protected final void beginAs(R first) {
         role = first;
     }
@@ -147,7 +146,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         }
     }
 
-    /** Whether the event is from an old link, which is normal after a reconnect. */
+    /** Whether the event is from an earlier connection to that peer, which is normal after a reconnect. */
     private boolean isStaleLink(PeerId from, long link) {
         return peer.linkTo(from) != link;
     }
@@ -268,8 +267,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     /**
-     * Emits the status if it has changed. This method runs after every step. Call it during a step if the host must see
-     * the new status before the step's remaining effects.
+     * Emits the status if it has changed. This method runs after every input. Call it earlier if the replica must see the new status before the input's remaining effects.
      */
     protected final void emitStatus() {
         Effect.Status status = status();

@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconstructs where a damaged journal ended. The peer cannot have acknowledged anything beyond that point. The
- * {@link SyncMarker} names a batch and records where the log ended after that batch. The reconstruction therefore
- * tolerates damage in that batch and earlier ones, but needs every later fsynced batch to be intact.
+ * Reconstructs where a damaged journal ended. The peer cannot have acknowledged anything beyond that point. The {@link
+ * SyncMarker} stores a batch number and the last zxid as of that batch. The reconstruction therefore tolerates damage
+ * in that batch and earlier ones, but needs every later fsynced batch to be intact.
  */
 public final class AcknowledgedLog {
 
@@ -101,8 +101,8 @@ public final class AcknowledgedLog {
     }
 
     /**
-     * Whether the journal belongs to a voter, and the end of its log could be reconstructed. The end is unknown if the
-     * segments stop before the batch that the sync marker names. The marker can be stale, so any number of later
+     * Whether the journal belongs to a voter and its last acknowledged entry is known. That entry is unknown if the
+     * segments end before the batch recorded in the sync marker. The marker can be stale, so any number of later
      * batches may then be missing too.
      */
     public boolean isEndKnown() {
@@ -113,7 +113,7 @@ public final class AcknowledgedLog {
     }
 
     /**
-     * The name of the current state file according to the intact batches; empty if no intact batch names a state file.
+     * The name of the current state file, as recorded in the journal's intact batches; empty if they record no name.
      */
     public String stateFile() {
         return stateFile;
@@ -142,7 +142,7 @@ public final class AcknowledgedLog {
         return state.last();
     }
 
-    /** The chain hash at {@link #last}; null right after a truncation. */
+    /** The chain hash at {@link #last}; null if the log was truncated and no entry has been appended since. */
     public @Nullable Long chain() {
         return state.chainKnown() ? state.chain() : null;
     }
@@ -152,8 +152,8 @@ public final class AcknowledgedLog {
     }
 
     /**
-     * Multi-Paxos: the highest slot that the peer voted for; null if unknown. It is unknown if batches are lost and the
-     * sync marker has the old format, which does not record the highest slot.
+     * Multi-Paxos: the highest slot that the peer voted for; null if unknown. If journal batches are lost, only the
+     * sync marker can supply this value, and its old format does not record it.
      */
     public @Nullable Zxid highestVote() {
         Zxid recorded = slot == null ? null : slot.highest();
@@ -163,7 +163,10 @@ public final class AcknowledgedLog {
         return Zxid.max(recorded, highestVote);
     }
 
-    /** Multi-Paxos: the peer's last vote for the slot; null if it cast none, or if a later vote may have been lost. */
+    /**
+     * Multi-Paxos: returns the peer's last vote for the slot. Returns null if the peer cast no vote, or if its last
+     * vote may be in an unreadable batch.
+     */
     public DurableRecord.@Nullable Accepted voteFor(Zxid undecided) {
         return votes.at(undecided);
     }

@@ -65,7 +65,10 @@ record BatchHeader(
                 0);
     }
 
-    /** Encodes a header from {@link #open} once the body is known. {@link #crcOf} reads the CRC from the result. */
+    /**
+     * Encodes a header that {@link #open} created, adding the body's length and CRC. Use {@link #crcOf} to read the
+     * header's own CRC from the result.
+     */
     byte[] encode(int lengthOfBody, int crcOfBody) {
         BinaryWriter out = new BinaryWriter(BYTES)
                 .writeInt(MAGIC)

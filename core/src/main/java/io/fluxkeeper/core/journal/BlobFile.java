@@ -27,10 +27,10 @@ public final class BlobFile {
     /** The file's current name. Writes are guarded by {@code this}. */
     private volatile String name;
 
-    /** Guarded by {@code this}. */
+    /** The file handle for reads; null while the file is closed. Guarded by {@code this}. */
     private FileSystemPort.@Nullable OpenFile open;
 
-    /** Guarded by {@code this}. */
+    /** Whether this peer has deleted the file. Guarded by {@code this}. */
     private boolean deleted;
 
     private volatile long bytes;
@@ -62,7 +62,8 @@ public final class BlobFile {
     }
 
     /**
-     * Whether this file is a damaged journal segment, so that the next startup would fail to read some of its batches.
+     * Whether this file is a journal segment with a damaged batch, or has been deleted externally. The next startup
+     * could not fully read such a segment.
      */
     public boolean isDamagedSegment() {
         return vanished || hasDamagedBatch;

@@ -30,7 +30,7 @@ public final class BlobFiles implements Closeable {
 
     /** The result of looking up a blob, ordered from worst to best. */
     public enum Found {
-        /** No file has an intact copy. */
+        /** No file has an intact copy of the blob. */
         NOTHING,
         /** The blob has been recorded as lost. */
         LOST,
@@ -48,15 +48,15 @@ public final class BlobFiles implements Closeable {
     /** The open files, least recently read first. Guarded by {@code this}. */
     private final Set<BlobFile> open = new LinkedHashSet<>();
 
-    /** Guarded by {@code this}. */
+    /** The sequence number in the name of the newest blob file. Guarded by {@code this}. */
     private long lastNumber;
 
-    /** Guarded by {@code this}. */
+    /** The number of files deleted so far, which lets a read detect concurrent compaction. Guarded by {@code this}. */
     private long deletions;
 
     /**
-     * Whether the state or the log may refer to blobs. If not, the payloads in a trimmed segment are no longer needed,
-     * so trimming deletes the segment, as older releases do.
+     * Whether the state or the log may refer to blobs. While this is false, trimming simply deletes old segments, as
+     * older releases do, because nothing refers to their payloads.
      */
     private volatile boolean inUse;
 
@@ -128,7 +128,7 @@ public final class BlobFiles implements Closeable {
         return all;
     }
 
-    /** The files that are not part of the journal, newest first. */
+    /** The files that hold blobs but are not journal segments, newest first. */
     public List<BlobFile> retired() {
         return all.stream().filter(file -> !Segment.isName(file.name())).toList();
     }
@@ -138,7 +138,7 @@ public final class BlobFiles implements Closeable {
         return retired().stream().mapToLong(BlobFile::bytes).sum();
     }
 
-    /** The target size of a file. */
+    /** The target size of a blob file, in bytes. */
     public long fileBytes() {
         return fileBytes;
     }
@@ -208,7 +208,7 @@ public final class BlobFiles implements Closeable {
         return idle;
     }
 
-    /** The suffix for new files. */
+    /** The file name suffix for new segments and blob files. */
     String suffix() {
         return suffix;
     }

@@ -8,7 +8,8 @@ import io.fluxkeeper.core.value.BlobRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The 32-byte header of a blob that is stored outside a batch: a magic number, the reference, and their CRC32C.
+ * The 32-byte header of a blob that is stored outside a journal batch. It holds a magic number, the blob reference, and
+ * the CRC32C of both.
  *
  * @param lost whether the blob was declared lost, in which case no data follows the header
  */

@@ -9,15 +9,15 @@ import java.util.function.Predicate;
  * Thread-safe, and never blocks on disk I/O.
  */
 public final class BlobHolds {
-    /** Maps the id of each hold to the highest zxid whose blobs the hold protects from compaction. */
+    /** The active holds, by id. Each value is a zxid: the hold protects blobs up to that zxid from compaction. */
     private final TreeMap<Long, Long> holds = new TreeMap<>();
 
     private long last;
     private Zxid historyBase = Zxid.ZERO;
 
     /**
-     * Keeps compaction from deleting any blob that is needed now and was written at or before {@code zxid}. The
-     * protection lasts until {@link #release}.
+     * Creates a hold, which keeps compaction from deleting blobs until {@link #release} is called. The hold covers
+     * every blob that is currently referenced and was written at or before {@code zxid}.
      *
      * @return the hold's id
      */
@@ -39,9 +39,9 @@ public final class BlobHolds {
     }
 
     /**
-     * Returns a predicate that tests whether a file is still needed by the in-memory log or by a reader's hold. The
-     * predicate ignores holds that are created after this call. A later reader sees a newer state, so it cannot need a
-     * blob that is already unreferenced now.
+     * Returns a predicate that tests whether a file is still needed by the in-memory log or by a reader that has called
+     * {@link #hold}. The predicate ignores readers that start after this call. A later reader sees a newer state, so it
+     * cannot need a blob that is already unreferenced now.
      */
     public synchronized Predicate<BlobFile> neededByCurrentReaders() {
         long present = last;

@@ -63,7 +63,7 @@ final class BlobScan {
                     BatchBody.addTo(found, zxid, length, position);
                 }
             } catch (MalformedBytesException damaged) {
-                return; // skip the rest of the batch; a later read of its blobs reports them as missing
+                return; // skip the rest of the batch; its blobs will be reported as missing when read
             }
         }
     }

@@ -62,7 +62,7 @@ public final class DamagedBlobs {
         }
     }
 
-    /** Forgets the damage to blobs that are no longer needed. */
+    /** Stops tracking the damaged or lost blobs that are no longer needed. */
     public synchronized void retain(Predicate<BlobRef> needed) {
         for (BlobRef ref : List.copyOf(conditions.keySet())) {
             if (!needed.test(ref)) {

@@ -17,8 +17,8 @@ public final class DamagedJournal implements FileSystemPort {
     private static final String PREFIX = "damaged-";
 
     /**
-     * The copy is made only if the free disk space is at least this many times the copy's size. This leaves room for
-     * the live journal.
+     * The damaged journal is copied only if the free disk space is at least this many times the copy's size. This
+     * leaves room for the live journal.
      */
     private static final int FREE_BYTES_PER_COPIED_BYTE = 2;
 
@@ -29,7 +29,8 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     /**
-     * Makes the copy, replacing any earlier one. {@code peer.ensemble} is copied last, and marks the copy as complete.
+     * Copies the damaged journal, replacing any earlier copy. {@code peer.ensemble} is copied last, and marks the copy
+     * as complete.
      *
      * @return false if there is not enough free disk space
      */
@@ -64,8 +65,8 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     /**
-     * Returns the membership state that the peer had when it found the damage and stopped voting; null if there is no
-     * complete copy of the journal.
+     * Returns the membership state that was saved with the copy of the damaged journal; null if the copy is missing or
+     * incomplete.
      */
     public @Nullable PersistedMembership membership() throws IOException {
         try {
@@ -76,9 +77,9 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     /**
-     * Whether there is a complete copy that still covers everything the peer has acknowledged. False if the peer has
-     * since regained its vote, because it may then have acknowledged more. Also false if the peer has since adopted
-     * another configuration, which may come from {@code --accept-loss}.
+     * Whether the copy of the damaged journal is complete and up to date. The copy is outdated once the peer has become
+     * a voter again, because the peer may then have acknowledged more entries. The copy is also outdated once the peer
+     * has adopted another configuration, which may come from {@code --accept-loss}.
      */
     public boolean isCurrent() throws IOException {
         PersistedMembership then = membership();
@@ -92,7 +93,10 @@ public final class DamagedJournal implements FileSystemPort {
         }
     }
 
-    /** Marks the copy as unusable for restoring this peer's vote. Its entries remain available to other peers. */
+    /**
+     * Marks the copy of the damaged journal as unusable for making this peer a voter again. Other peers can still read
+     * the copy's entries for their own repairs.
+     */
     public void invalidate() throws IOException {
         if (list().contains(EnsembleFile.NAME)) {
             delete(EnsembleFile.NAME);

@@ -15,8 +15,8 @@ final class DataFileNames {
     }
 
     /**
-     * Returns the name without its suffix. This part identifies a file even while the file is being renamed from the
-     * old suffix to the new one.
+     * Returns the file name without its suffix. The result stays the same when a file is renamed from the old suffix to
+     * the new one.
      */
     static String stemOf(String name) {
         return name.substring(0, name.lastIndexOf('.'));

@@ -19,7 +19,7 @@ public final class DistrustedState {
         return files.list().contains(NAME);
     }
 
-    /** Removes the marker, once the state has been durably replaced. */
+    /** Deletes the {@code state.distrusted} marker file. Call after the corrupt state has been durably replaced. */
     public static void clear(FileSystemPort files) throws IOException {
         if (isMarked(files)) {
             files.delete(NAME);

@@ -73,13 +73,13 @@ public final class EnsembleFile {
         }
     }
 
-    /** Whether the peer has already served with {@code --accept-loss}; false if the file is damaged. */
+    /** Whether the peer has already served with {@code --accept-loss}; false if {@code peer.ensemble} is damaged. */
     public static boolean isLossAccepted(FileSystemPort files) throws IOException {
         return readIfIntact(files).lossAccepted();
     }
 
     /**
-     * Whether the stored member list contains a voter other than this peer; false if the file is damaged.
+     * Whether the stored member list contains a voter other than this peer; false if {@code peer.ensemble} is damaged.
      * {@code --ensemble} is not consulted.
      */
     public static boolean listsOtherVoters(FileSystemPort files, PeerId self) throws IOException {

@@ -16,15 +16,15 @@ final class Extents {
     static final long LOST_OFFSET = -1;
 
     /**
-     * Each extent takes three longs: the zxid; the offset and length within the entry, packed together; and the file
-     * offset.
+     * The number of longs per extent. The first is the zxid, the second packs the offset and length within the log
+     * entry, and the third is the file offset.
      */
     private static final int FIELDS = 3;
 
     private long[] fields = new long[0];
     private int count;
 
-    /** Adds an extent. This is fast if extents are added in nearly ascending zxid order. */
+    /** Adds an extent. Insertion is fast if extents are added in nearly ascending zxid order. */
     void add(long zxid, int at, int length, long offset) {
         if (fields.length == count * FIELDS) {
             fields = Arrays.copyOf(fields, (count + count / 2 + 8) * FIELDS);

@@ -54,7 +54,7 @@ public final class FaultyFiles implements FileSystemPort {
         freeBytes = Long.MAX_VALUE;
     }
 
-    /** Returns an independent file system with the currently visible contents. */
+    /** Returns an independent copy of this file system, including the writes that are not durable yet. */
     public FaultyFiles copy() throws IOException {
         FaultyFiles copy = new FaultyFiles();
         for (String name : visible.keySet()) {

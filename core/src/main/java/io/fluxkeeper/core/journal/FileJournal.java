@@ -31,9 +31,9 @@ public final class FileJournal implements Journal {
     private BatchOutput output;
     private HardState state;
     /**
-     * The format version of new batches. It never decreases, because it keeps older releases from opening data that
-     * they do not understand. If it decreased, trimming would eventually delete every batch that shows the higher
-     * version.
+     * The format version of new batches, which keeps older releases from opening data that they do not understand. The
+     * version never decreases. Otherwise that protection would end once the batches with the higher version were
+     * trimmed.
      */
     private int format;
 
@@ -121,9 +121,9 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * Renames the data files to the new suffix once the format allows it. An older release does not recognize the
-     * renamed files, and would conclude that the journal is lost. This method therefore first fsyncs the sync marker,
-     * whose new format makes an older release reject the directory.
+     * Renames the data files from {@code .log} to {@code .dat} once the journal's format version allows it. An older
+     * release does not recognize the renamed files, and would conclude that the journal is lost. This method therefore
+     * first fsyncs the sync marker, whose new format makes an older release reject the directory.
      */
     private void renameFilesOnce() throws IOException {
         if (format >= SemanticsVersion.DATA_SUFFIX && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
@@ -292,8 +292,8 @@ public final class FileJournal implements Journal {
                     ? entry.isChainedTo(state.last(), state.chain())
                     : entry.previous().equals(state.last());
             if (!follows || !entry.zxid().isAfter(state.last())) {
-                throw new Invariant.Broken("gap in the journal: entry " + entry.zxid() + " (after " + entry.previous()
-                        + ") comes after " + state.last());
+                throw new Invariant.Broken("gap in the journal: entry " + entry.zxid() + " (predecessor "
+                        + entry.previous() + ") cannot be appended after " + state.last());
             }
         } else if (record instanceof DurableRecord.Accepted accepted) {
             Invariant.check(
@@ -311,9 +311,9 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * Fsyncs the recovered batches before anything depends on them: a process that died before its fsync may have left
-     * them only in the page cache. The sync marker's newest slot may not be durable either. This method fsyncs that
-     * slot too, because the next marker write overwrites the older slot, and a crash could then leave no valid slot.
+     * Fsyncs the recovered batches and the sync marker, which a crashed process may have left only in the page cache.
+     * The batches must be durable before anything depends on them. The marker's newer slot must be durable before the
+     * next write overwrites its older slot, or a crash could leave both slots invalid.
      */
     private void makeDurable(JournalContents contents) throws IOException {
         if (!contents.segments().isEmpty()) {
@@ -360,12 +360,13 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * The index of the first segment that trimming must keep. A crash during trimming may leave some earlier segments
-     * behind; {@link JournalReader} skips those that depend on a deleted segment.
+     * Returns the index of the first segment that trimming must keep. Trimming keeps the active segment, and any
+     * segment that holds the target position of a later log truncation. It also keeps segments with Multi-Paxos votes
+     * that are not yet recorded as decided, because without those votes the journal would appear to end before the
+     * checkpoint.
      *
-     * <p>Trimming always keeps the active segment. If a later record truncates the log to a position in an earlier
-     * segment, trimming keeps that earlier segment. Trimming also keeps segments with Multi-Paxos votes that are not
-     * yet recorded as decided, because without those votes the journal would appear to end before the checkpoint.
+     * <p>A crash during trimming may leave some earlier segments behind. {@link JournalReader} skips such a segment if
+     * it depends on a deleted one.
      */
     private int firstToKeep(Zxid zxid) {
         int keepFrom = 0;

@@ -100,7 +100,7 @@ record HardState(
         return new HardState(membership, ensembleId, accepted, current, last, chain, chainKnown, committed, file);
     }
 
-    /** Returns a copy with a different end of the log. */
+    /** Returns a copy of this state with the given last zxid and chain hash. */
     HardState at(Zxid newLast, long newChain, boolean newChainKnown) {
         return new HardState(
                 membership, ensembleId, accepted, current, newLast, newChain, newChainKnown, committed, stateFile);

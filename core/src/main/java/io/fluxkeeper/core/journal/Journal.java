@@ -24,13 +24,13 @@ public interface Journal extends AutoCloseable {
     void idle(Zxid committed) throws IOException;
 
     /**
-     * Removes whole segments that hold no entries after {@code zxid} and no current hard state. Segments that contain
-     * blobs are handed over to {@link BlobFiles}.
+     * Removes each segment that holds neither entries after {@code zxid} nor the current hard state. A removed segment
+     * that contains blobs stays on disk, managed by {@link BlobFiles}.
      */
     void trim(Zxid zxid) throws IOException;
 
     /**
-     * Durably marks the state as corrupt, so that after a restart the peer gives up its vote and fetches a snapshot.
+     * Durably marks the state as corrupt, so that after a restart the peer becomes a learner and fetches a snapshot.
      * Call at most once, before {@link #close}.
      */
     void distrustState() throws IOException;

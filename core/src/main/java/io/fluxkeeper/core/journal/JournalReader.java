@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all segments in order, and stops in each at the first batch that does not chain to the previous one. A segment
- * may end anywhere, in zeros or garbage, provided that a later segment continues from its last valid batch. Recovery
- * can therefore start a new segment instead of rewriting an old one.
+ * Reads all journal segments in order. Within a segment, reading stops at the first batch that does not continue from
+ * the previous batch. Zeros or garbage may follow a segment's last valid batch, provided that a later segment continues
+ * from that batch. Recovery can therefore start a new segment instead of rewriting an old one.
  */
 final class JournalReader {
     private final FileSystemPort files;
@@ -28,9 +28,9 @@ final class JournalReader {
     private final List<ReplicatedEntry> entries = new ArrayList<>();
     private final AcceptedTail accepted = new AcceptedTail();
     /**
-     * Multi-Paxos: the decided values at or before {@link #base}. An entry's chain hash depends on the previous entry,
-     * and trimming has deleted the entries before these values. The values can therefore become entries only after the
-     * checkpoint has supplied a chain hash to start from.
+     * Multi-Paxos: the decided values at or before {@link #base}. They cannot be turned into log entries yet. An
+     * entry's chain hash depends on the previous entry, which has been trimmed, so a checkpoint must first supply the
+     * starting hash.
      */
     private final AcceptedTail beforeBase = new AcceptedTail();
 

@@ -67,7 +67,8 @@ public final class JournalRecovery {
     }
 
     /**
-     * The peer that wrote the directory's journal, according to the first readable header; null if there is no journal.
+     * Returns the peer that wrote the directory's journal, according to the first readable header; null if there is no
+     * journal.
      *
      * @throws IOException if reading fails, or no file identifies the peer
      */
@@ -141,7 +142,7 @@ public final class JournalRecovery {
                 recovery.handleDamage(damage);
             }
         } else if (acceptLoss && recovery.membership() == Membership.LEARNER) {
-            recovery.loseVote("This peer lost its vote in an earlier run");
+            recovery.loseVote("This peer was already demoted to a learner before this restart");
         }
         return recovery;
     }
@@ -240,8 +241,8 @@ public final class JournalRecovery {
     }
 
     /**
-     * Turns the accepted values up to {@code known} into entries, stopping at the first gap. The commit position proves
-     * that these values are decided, although no Decided record says so.
+     * Multi-Paxos: turns the accepted values up to {@code known} into log entries, stopping at the first gap. These
+     * values have no Decided record, but they must be decided, because the commit position covers them.
      */
     private void decideUpTo(Zxid known) {
         Zxid end = Zxid.min(known, accepted.contiguousAfter(last()));
@@ -300,7 +301,7 @@ public final class JournalRecovery {
         return state.stateFile();
     }
 
-    /** What recovery found and did, for the operator; may be empty. */
+    /** Returns a message that tells the operator what recovery found and did; may be empty. */
     public String note() {
         return note;
     }
@@ -406,8 +407,8 @@ public final class JournalRecovery {
             throw missing(
                     "the journal (" + Segment.PREFIX + "*)",
                     hasSeparateJournalDirectory()
-                            ? "check that journal.directory is right and its disk is mounted"
-                            : "if it is in a separate directory, set journal.directory");
+                            ? "check that journal.directory is correct and its disk is mounted"
+                            : "if the journal is stored elsewhere, set journal.directory");
         }
         if (contents.state().membership() == Membership.FOUNDED && !SyncMarker.exists(files)) {
             throw missing(
@@ -424,7 +425,7 @@ public final class JournalRecovery {
                 throw new DataDirectoryException("The data directory " + files.location()
                         + " holds a journal of ensemble " + ofJournal + " and a " + SyncMarker.NAME + " of ensemble "
                         + ofSlot + ": " + (hasSeparateJournalDirectory() ? "check that " + BOTH_KEYS + ", or " : "")
-                        + "restore the files that belong together.");
+                        + "restore the original files, so that both belong to the same ensemble.");
             }
         }
     }
@@ -434,7 +435,7 @@ public final class JournalRecovery {
     }
 
     /**
-     * Builds the error for a data directory that lacks a required part.
+     * Builds the error for a data directory that lacks a required file.
      *
      * @param firstAdvice advice to try before any step that discards data; may be empty
      */
@@ -470,11 +471,11 @@ public final class JournalRecovery {
             durable = Math.max(durable, slot.lastBatch());
         }
         if (durable > last) {
-            return "Batch " + (last + 1) + " of the journal cannot be read, and batches up to " + durable
+            return "Batch " + (last + 1) + " of the journal cannot be read, although batches up to " + durable
                     + " were acknowledged";
         }
         if (slots.isEmpty() && contents.state().membership() == Membership.FOUNDED && SyncMarker.exists(files)) {
-            return "Both slots of " + SyncMarker.NAME + " are damaged, so the journal's length is unknown";
+            return "Both records in " + SyncMarker.NAME + " are damaged, so the journal's length is unknown";
         }
         for (SyncMarker.Slot slot : slots) {
             if (slot.lastBatch() == last && disagrees(slot.state())) {
@@ -494,10 +495,10 @@ public final class JournalRecovery {
     }
 
     /**
-     * Tries to recover from journal damage without losing the vote. The sync marker records the peer's promises and
-     * where the journal ended. If a checkpoint reaches that end, the peer has lost no acknowledged write. The marker
-     * can be stale, because it is not fsynced after every batch. This method therefore trusts the marker only if the
-     * batch that it names has a readable header and no segment shows a later batch.
+     * Tries to recover from journal damage without demoting this peer to a learner. The sync marker records the peer's
+     * promises and where the journal ended. If a checkpoint reaches that end, the peer has lost no acknowledged write.
+     * The marker can be stale, because it is not fsynced after every batch. This method therefore trusts the marker
+     * only if the batch that it names has a readable header and no segment shows a later batch.
      */
     private boolean restartAtCheckpoint(String damage, Checkpoints checkpoints) throws IOException {
         SyncMarker.Slot slot = newestSlot();

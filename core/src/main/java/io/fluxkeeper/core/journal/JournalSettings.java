@@ -4,8 +4,8 @@ package io.fluxkeeper.core.journal;
  * The journal's file and buffer sizes.
  *
  * @param segmentBytes the maximum size of a segment, unless a single batch is larger. Larger segments need more heap,
- *     because only whole segments are trimmed and startup loads all the others. On the heap, a small entry takes three
- *     times its size on disk
+ *     because only whole segments are trimmed and startup loads all untrimmed segments. On the heap, a small entry
+ *     takes three times its size on disk
  * @param aheadBytes how much space is preallocated with zeros at a time while records are small. An fsync into
  *     preallocated space costs half as much as one that grows the file
  * @param pieceBytes the write buffer's size; larger batches are written in chunks

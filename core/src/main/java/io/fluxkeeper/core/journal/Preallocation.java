@@ -8,7 +8,7 @@ final class Preallocation {
     /** Above this average record size, preallocation costs more than it saves. */
     static final int LARGE_BYTES = 512;
 
-    /** Each batch has a weight of 1/SMOOTHING in the moving average of record sizes. */
+    /** The smoothing factor for the moving average of record sizes: each new batch has a weight of 1/SMOOTHING. */
     private static final int SMOOTHING = 8;
 
     private final int bytesMax;
@@ -18,7 +18,7 @@ final class Preallocation {
         this.bytesMax = bytesMax;
     }
 
-    /** The number of bytes to preallocate; 0 while records are large. */
+    /** Returns the number of bytes to preallocate; 0 while the average record is larger than {@link #LARGE_BYTES}. */
     int bytes() {
         return averageRecordBytes > LARGE_BYTES ? 0 : bytesMax;
     }

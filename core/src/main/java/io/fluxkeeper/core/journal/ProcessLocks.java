@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * File locks that exclude both other processes and other users within this process. A POSIX lock belongs to the
- * process, and is dropped when the process closes <i>any</i> channel to the file. So a file that is already locked here
- * must not be opened again to test its lock.
+ * File locks that are exclusive both between processes and within this process. POSIX drops a process's lock when the
+ * process closes <i>any</i> channel to the file. This class therefore tracks the files that it has locked, and never
+ * opens them a second time.
  */
 final class ProcessLocks {
     /**

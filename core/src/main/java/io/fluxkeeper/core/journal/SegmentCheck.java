@@ -2,7 +2,7 @@ package io.fluxkeeper.core.journal;
 
 import java.util.zip.CRC32C;
 
-/** Verifies the checksums of a journal segment's durable batches, a window at a time, while the journal is in use. */
+/** Verifies the checksums of a journal segment's durable batches, one chunk at a time, while the journal is in use. */
 public final class SegmentCheck {
     private static final int WINDOW_BYTES = 256 << 10;
 
@@ -24,7 +24,7 @@ public final class SegmentCheck {
         return damaged;
     }
 
-    /** Verifies the next window of batches, and returns the number of bytes read. */
+    /** Verifies the next chunk of the segment, and returns the number of bytes read. */
     public long step() {
         long start = position;
         byte[] window = new byte[(int) Math.min(WINDOW_BYTES, end - start)];
@@ -35,7 +35,7 @@ public final class SegmentCheck {
         return Math.max(window.length, position - start);
     }
 
-    /** Checks the batches whose headers are in the window. */
+    /** Checks the batches whose headers lie in {@code window}, the chunk of the segment that was just read. */
     private boolean checkBatches(byte[] window) {
         long start = position;
         do {

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents two directories as one: the data directory, and a journal directory on a dedicated disk. The
- * {@link SyncMarker} stays in the data directory, so that it can reveal a lost or rolled-back journal disk.
+ * Presents two directories as one: the data directory, and a journal directory on a dedicated disk. The {@link
+ * SyncMarker} stays in the data directory, so that startup can detect a lost or rolled-back journal disk.
  */
 public final class SplitDirectories implements FileSystemPort {
     private final FileSystemPort data;
@@ -59,13 +59,13 @@ public final class SplitDirectories implements FileSystemPort {
             throw new DataDirectoryException("The data directory " + data.location()
                     + " has a journal, but journal.directory is " + journal + ": move the files "
                     + Segment.PREFIX + "* and " + BlobFiles.PREFIX + "*"
-                    + " to that directory, unless it already contains a newer journal.");
+                    + " to the journal directory, unless a newer journal is already there.");
         }
         if (Files.notExists(journal) && SyncMarker.exists(data)) {
-            throw new DataDirectoryException(
-                    "The data directory " + data.location()
-                            + " belongs to a peer with an existing journal, but journal.directory " + journal
-                            + " does not exist: mount its disk, or correct the setting. If the journal is lost, create the directory.");
+            throw new DataDirectoryException("The data directory " + data.location()
+                    + " has been used before, but journal.directory " + journal
+                    + " does not exist: mount its disk, or correct the setting. If the journal is lost,"
+                    + " create an empty journal directory.");
         }
         return new SplitDirectories(data, new DiskFiles(journal), background);
     }
@@ -112,7 +112,7 @@ public final class SplitDirectories implements FileSystemPort {
     public void rename(String from, String to) throws IOException {
         if (isJournalFile(from) != isJournalFile(to)) {
             throw new IOException(
-                    "cannot rename " + from + " to " + to + ": only one of them belongs in the journal directory");
+                    "cannot rename " + from + " to " + to + ": the two names map to different directories");
         }
         directoryOf(from).rename(from, to);
         changed(from);
@@ -154,7 +154,10 @@ public final class SplitDirectories implements FileSystemPort {
         return Math.min(data.freeBytes(), journal.freeBytes());
     }
 
-    /** Locks both directories, so that another process cannot use one of them together with a copy of the other. */
+    /**
+     * Locks both the data directory and the journal directory. With only one lock, a second process could run on a copy
+     * of the locked directory while sharing the unlocked one.
+     */
     @Override
     public @Nullable Closeable tryLock(String name) throws IOException {
         Closeable first = data.tryLock(name);

@@ -23,22 +23,22 @@ import org.jspecify.annotations.Nullable;
 final class SyncMarker implements AutoCloseable {
     static final String NAME = "journal.state";
     /**
-     * The newest marker format, written once segments have the new file suffix. An older release does not recognize
-     * such segments and would assume that the journal is lost. The unknown marker format makes that release reject the
-     * directory instead.
+     * The newest format version of the sync marker. It is written once segment names end in {@code .dat}. An older
+     * release would overlook those segments and assume that the journal is lost, so this version number makes it reject
+     * the data directory instead.
      */
     static final int FORMAT = 2;
 
     private static final int FIRST_FORMAT = 1;
-    /** The distance in bytes between the two slots, which puts each slot in its own disk block. */
+    /** The distance in bytes between the sync marker's two slots, which puts each slot in its own disk block. */
     static final int SLOT_STRIDE = 4096;
 
     private static final int MAGIC = 0x464b4a53;
     private static final int SLOT_BYTES = 80;
 
     /**
-     * The slot size in format 2. That format appends two fields to the slot: the highest zxid, and a checksum that
-     * covers both the original slot and that zxid.
+     * The size of a sync marker slot in format 2. Format 2 adds two fields to the format 1 slot: the highest zxid, and
+     * a checksum over all preceding bytes of the slot.
      */
     private static final int EXTENDED_BYTES = SLOT_BYTES + Long.BYTES + Integer.BYTES;
 
@@ -53,8 +53,8 @@ final class SyncMarker implements AutoCloseable {
     private final Object forcing = new Object();
 
     /**
-     * The index of the slot that the next write goes to. Guarded by {@code this}, like all mutable fields of this
-     * class.
+     * The index of the marker slot (0 or 1) that the next write goes to. Guarded by {@code this}, like all mutable
+     * fields of this class.
      */
     private int slotToWrite;
 
@@ -66,7 +66,7 @@ final class SyncMarker implements AutoCloseable {
     private @Nullable IOException failure;
 
     /**
-     * The contents of one slot.
+     * The contents of one of the sync marker's two slots.
      *
      * @param sequence a write counter; the slot with the higher value is newer
      * @param lastBatch the last fsynced batch
@@ -92,7 +92,7 @@ final class SyncMarker implements AutoCloseable {
     }
 
     /**
-     * Returns the readable slots, newest first.
+     * Returns the sync marker's readable slots, newest first.
      *
      * @throws DataDirectoryException if the file belongs to another peer, or has a newer format
      */
@@ -113,7 +113,7 @@ final class SyncMarker implements AutoCloseable {
         return slots;
     }
 
-    /** The peer that wrote the file; null if no slot is readable. */
+    /** Returns the peer that wrote the sync marker; null if neither of the marker's slots is readable. */
     static @Nullable PeerId writerOf(FileSystemPort files) throws IOException {
         if (!exists(files)) {
             return null;
@@ -148,7 +148,7 @@ final class SyncMarker implements AutoCloseable {
     }
 
     /**
-     * Writes a slot, which is durable after the next {@link #force}.
+     * Writes the state to one of the marker's two slots. The write is durable after the next {@link #force}.
      *
      * @param journalFormat the semantics version that the journal needs
      */
@@ -183,7 +183,9 @@ final class SyncMarker implements AutoCloseable {
         throwFailure();
     }
 
-    /** Like {@link #force}, but runs in the background if this file is not on the journal's disk. */
+    /**
+     * Fsyncs the sync marker. The fsync runs in the background if the marker and the journal are on different disks.
+     */
     void forceInBackground(FileSystemPort files) throws IOException {
         if (needsAnotherForce()) {
             files.runInBackground(this::forceOrNoteFailure);
@@ -219,9 +221,8 @@ final class SyncMarker implements AutoCloseable {
     }
 
     /**
-     * After an fsync, directs later writes to the other slot. If the current slot was rewritten during the fsync,
-     * writes stay on the current slot. A crash could still tear that slot, so the other slot must remain intact as a
-     * fallback.
+     * Switches writes to the marker's other slot after an fsync. The switch is skipped if the current slot was
+     * rewritten during the fsync: that write is not durable yet, so the other slot must stay intact in case of a crash.
      */
     private synchronized void forced(long written) {
         if (written == sequence) {

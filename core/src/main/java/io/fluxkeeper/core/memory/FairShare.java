@@ -8,10 +8,10 @@ package io.fluxkeeper.core.memory;
  */
 public final class FairShare {
 
-    /** The reserve is a budget divided by this number. */
+    /** One eighth of each budget is reserved for clients that use little of it. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** The reserve is large enough for this many clients that each use {@link #reserveEligibleMax}. */
+    /** The number of clients that the reserved part of a budget can serve if each uses {@link #reserveEligibleMax}. */
     private static final int RESERVE_CLIENTS = 128;
 
     private FairShare() {}
@@ -34,10 +34,7 @@ public final class FairShare {
         return budget - budget / RESERVE_DIVISOR;
     }
 
-    /**
-     * Returns the usage limit for access to the reserve. A client that would hold more than this amount may not use the
-     * reserve.
-     */
+    /** Returns the most that a client may hold and still use the reserved part of the budget. */
     public static long reserveEligibleMax(long budget) {
         return Math.max(1, budget / RESERVE_DIVISOR / RESERVE_CLIENTS);
     }

@@ -73,8 +73,8 @@ public record MemoryBudgets(long heap) {
     }
 
     /**
-     * The sum of all budgets except the tree's. It avoids building the map of {@link #all}, because it runs on every
-     * cache miss.
+     * Returns the sum of all budgets except the tree's. This method runs on every cache miss, so it adds the budgets
+     * directly instead of calling {@link #all}, which builds a map.
      */
     private long others() {
         long fixed = RECORDED_REPLIES + PINNED_NAMES + CHANGE_LOG + ACL_HISTORY + BASELINE;
@@ -111,8 +111,8 @@ public record MemoryBudgets(long heap) {
 
     /**
      * The maximum number of znode rows that one checkpoint may change. The store keeps every changed page on the heap
-     * until it commits, and in the worst case each row is on a different page. The changed pages may use their own
-     * budget plus half of the unused tree budget.
+     * until it commits, and in the worst case each row is on a different page. The heap available for these pages is
+     * {@link #checkpointPages} plus half of the unused tree budget.
      *
      * @param treeBytes the heap that the tree takes
      * @param rowBytes the heap that all pages together would take
@@ -132,14 +132,14 @@ public record MemoryBudgets(long heap) {
         for (long missing = treeBytes - new MemoryBudgets(heap).tree();
                 missing > 0;
                 missing = treeBytes - new MemoryBudgets(heap).tree()) {
-            heap += missing; // cannot overshoot, because the tree gets only part of the added heap
+            heap += missing; // never too much: the tree budget grows no faster than the heap
         }
         return heap;
     }
 
     /**
-     * The extra bytes that the tree may use beyond its budget. This reserve keeps locks and administration working
-     * while the tree is full.
+     * The extra bytes that the tree may use beyond its budget. This reserve keeps clients' lock recipes and
+     * administrative requests working while the tree is full.
      */
     public static long treeReserve(long treeBudget) {
         return Math.min(TREE_RESERVE_MAX, treeBudget / 8);
@@ -157,7 +157,7 @@ public record MemoryBudgets(long heap) {
         return Math.max(RECORDED_REPLIES, heap / 64);
     }
 
-    /** The budget for watches and observations, on all ports together. */
+    /** The budget for watches and {@code observe} streams, shared by all ports. */
     public long watches() {
         return Math.max(32 * MIB, heap / 8);
     }
@@ -220,7 +220,7 @@ public record MemoryBudgets(long heap) {
         return Math.max(8 * MIB, base() / 32);
     }
 
-    /** The total size of the changed rows that the store commits in one checkpoint. */
+    /** The budget for the changed rows that the store commits in one checkpoint. */
     public long storeCommit() {
         return Math.min(16 * MIB, storeQueue());
     }

@@ -3,9 +3,9 @@ package io.fluxkeeper.core.memory;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The heap budget for watches and observations, shared by all ports of a peer. A native-protocol watch is charged to
- * the budget on the connection's event loop, before the request reaches the replica. A ZooKeeper watch is charged by
- * the replica.
+ * The heap budget for watches and {@code observe} streams, shared by all ports of a peer. A native-protocol watch is
+ * charged to the budget on the connection's event loop, before the request reaches the replica. A ZooKeeper watch is
+ * charged by the replica.
  */
 public final class WatchBudget {
     private final long max;
@@ -38,7 +38,7 @@ public final class WatchBudget {
                 + " bytes (limits.watchBytesMax). Cancel some watches, raise the limit, or try another peer";
     }
 
-    /** The heap that the characters of a string take. */
+    /** Returns the heap size of the string's characters, in bytes. */
     public static long bytesOf(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xff) {

@@ -42,7 +42,7 @@ public final class DirectoryRepair {
     /**
      * Prepares a repair.
      *
-     * @param stores the state files, opened without their blobs; blobs are repaired separately
+     * @param stores gives access to the state files but not to their blobs, which are repaired separately
      * @return null if this peer was not demoted to a learner because of damage, or if its last acknowledged entry is
      *     unknown
      */

@@ -45,7 +45,7 @@ public final class LossyRepair {
      *
      * @param applied this peer's currently applied zxid
      * @param report receives a message for the operator about what is lost
-     * @return null if this peer has not lost its vote through damage, or if no newer state can be salvaged
+     * @return null if this peer was not demoted to a learner because of damage, or if no newer state can be salvaged
      */
     public @Nullable RepairResult attempt(List<RepairSource> sources, Zxid applied, Consumer<String> report)
             throws IOException {
@@ -86,7 +86,7 @@ public final class LossyRepair {
 
     private record Salvaged(PartialState.Written state, List<ReplicatedEntry> entries) {}
 
-    /** The candidates whose history reaches furthest. They all end at the same zxid. */
+    /** Pairs each checkpoint with the log entries that follow it, and returns the pairs that reach the highest zxid. */
     private List<Candidate> longest(List<StateCopy> copies, AcknowledgedLog acknowledged, List<RepairSource> sources)
             throws IOException {
         List<Candidate> longest = new ArrayList<>();
@@ -124,10 +124,10 @@ public final class LossyRepair {
     }
 
     /**
-     * Returns the rows of {@code base}, with unreadable ranges (gaps) filled from other copies. In the znode and
-     * settings tables, a copy of a different checkpoint may fill a gap. Such a gap is still reported as a loss, because
-     * the substituted rows may be stale or incomplete. The other tables use only copies of the same checkpoint, because
-     * sessions must match their recorded replies.
+     * Returns the rows of {@code base}, with unreadable ranges (gaps) filled from other state files. In the znode and
+     * settings tables, a file with a different checkpoint may fill a gap. Such a gap is still reported as a loss,
+     * because the substituted rows may be stale or incomplete. The other tables use only copies of the same checkpoint,
+     * because sessions must match their recorded replies.
      */
     private static PartialState.Rows rowsOf(StateCopy base, List<StateCopy> copies) {
         List<StateCopy> others = new ArrayList<>(copies);

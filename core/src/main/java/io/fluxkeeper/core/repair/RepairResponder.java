@@ -54,7 +54,7 @@ public final class RepairResponder {
     /**
      * Handles one encoded request and returns the encoded response.
      *
-     * @throws IOException if a file is missing or unreadable; the current store is not affected
+     * @throws IOException if a file is missing or unreadable; such a failure leaves {@code inUse} usable
      * @throws MalformedBytesException if the bytes are not a valid request
      */
     public byte[] answer(StateStore inUse, byte[] request) throws IOException {
@@ -71,7 +71,7 @@ public final class RepairResponder {
 
     /**
      * Returns the state files that a repair may read. The current file is always included. Files that recovery set
-     * aside as unusable are included only if a complete {@link DamagedJournal} exists. If it does not exist, even the
+     * aside as unusable are included only if recovery also saved a complete {@link DamagedJournal}. Otherwise, even the
      * readable rows of those files may be wrong.
      */
     private List<String> offeredStates(StateStore inUse) throws IOException {

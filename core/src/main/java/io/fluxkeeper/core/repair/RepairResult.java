@@ -103,9 +103,9 @@ public final class RepairResult {
     }
 
     /**
-     * Multi-Paxos: whether the restored votes match the decisions that the peer has learned since it lost its vote. The
-     * journal's commit position still covers those decided slots. If a restored vote for such a slot had a different
-     * value, the next startup would wrongly treat that value as decided.
+     * Multi-Paxos: whether the restored votes match the decisions that the peer has learned since it was demoted to a
+     * learner. The journal's commit position still covers those decided slots. If a restored vote for such a slot had a
+     * different value, the next startup would wrongly treat that value as decided.
      */
     private boolean votesAgreeWith(JournalRecovery found) {
         long chain = state.chain();

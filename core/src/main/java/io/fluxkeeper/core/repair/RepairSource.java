@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The files of a local or remote peer, read through its {@link RepairResponder}. All calls block. */
+/** Reads the data files of a local or remote peer through that peer's {@link RepairResponder}. All calls block. */
 public final class RepairSource {
 
-    /** Carries a request to the peer's responder. */
+    /** Sends a repair request to a peer's {@link RepairResponder} and returns the response. */
     @FunctionalInterface
     public interface Transport {
         byte[] call(byte[] request) throws IOException;

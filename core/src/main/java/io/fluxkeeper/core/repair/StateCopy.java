@@ -29,7 +29,9 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
         void accept(StateChunk rows) throws IOException;
     }
 
-    /** Whether this state is empty. An empty state is useless for filling the gaps of another copy. */
+    /**
+     * Whether this state file has applied no transactions. Such a file has no rows with which to repair another one.
+     */
     boolean isEmpty() {
         return meta != null && meta.applied().equals(Zxid.ZERO);
     }
@@ -37,7 +39,7 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
     /**
      * Passes the intact rows of the range to the sink.
      *
-     * @param donors other copies whose bytes may repair individual rows of this one
+     * @param donors other state files, whose bytes may be used to repair individual rows of this file
      * @return the parts of the range that are unreadable
      */
     List<RowPage.Range> read(RowPage.Range range, List<StateCopy> donors, RowSink sink) throws IOException {
@@ -94,9 +96,10 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
     }
 
     /**
-     * Reads the range from the first copy, fills its gaps from the second, and so on.
+     * Reads the key range from the first state file in {@code copies}. Any unreadable parts are read from the second
+     * file, and so on.
      *
-     * @return the remaining gaps
+     * @return the key ranges that are unreadable in all the files
      */
     static List<RowPage.Range> merge(List<StateCopy> copies, RowPage.Range range, RowSink sink) throws IOException {
         if (copies.isEmpty()) {

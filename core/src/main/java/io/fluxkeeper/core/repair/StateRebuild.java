@@ -14,18 +14,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a complete state file from the intact rows of one copy, filling its gaps from other copies. The other copies
- * may be of different checkpoints, so there can be several ways to fill a gap. The checkpoint's digest, a sum over all
- * rows, identifies the right combination.
+ * Builds a complete state file from the intact rows of a damaged one, filling its unreadable key ranges (gaps) from
+ * other state files. Those files may hold different checkpoints, so there can be several ways to fill a gap. The right
+ * combination is the one that matches the checkpoint's digest, which is a sum over all rows.
  */
 final class StateRebuild {
 
-    /** The most combinations of candidates to try. */
+    /** The maximum number of ways to fill a state file's gaps that one rebuild tries. */
     private static final int COMBINATIONS_MAX = 1_024;
 
     /**
-     * One way to fill the gaps handled so far, as a linked list with one node per gap. Each node holds the order in
-     * which {@link StateCopy#merge} should try the copies for its gap.
+     * A node in a linked list that describes one way to fill the unreadable key ranges (gaps) of a state file. Each
+     * node names one gap, and the order in which {@link StateCopy#merge} should try the other state files for that gap.
      */
     private record Choice(
             RowPage.Range gap,
@@ -76,7 +76,10 @@ final class StateRebuild {
         return written.value() == meta.digest();
     }
 
-    /** The ways to fill all gaps, keyed by their contribution to the digest. */
+    /**
+     * Returns the possible ways to fill all unreadable key ranges (gaps). Each is keyed by the combined digest of the
+     * rows that it supplies.
+     */
     private Map<Long, @Nullable Choice> choose(List<RowPage.Range> gaps) throws IOException {
         Map<Long, @Nullable Choice> choices = new LinkedHashMap<>();
         choices.put(0L, null);
@@ -94,9 +97,9 @@ final class StateRebuild {
     }
 
     /**
-     * The ways to fill one gap, keyed by the digest of the resulting rows. Each copy is tried as the first source in
-     * turn. A result is kept even if parts of the range remain unreadable, because those parts may have contained no
-     * rows.
+     * Returns the ways to fill one unreadable key range, keyed by the digest of the resulting rows. Each way reads from
+     * a different state file first. A result is kept even if parts of the range remain unreadable, because those parts
+     * may have contained no rows.
      */
     private Map<Long, List<StateCopy>> candidates(RowPage.Range gap) throws IOException {
         Map<Long, List<StateCopy>> candidates = new LinkedHashMap<>();

@@ -112,7 +112,10 @@ final class Applier {
         due.subList(0, executed).clear();
     }
 
-    /** Like {@link #executeDue}, but includes the entries committed in the current input batch. */
+    /**
+     * Applies committed entries, including those of the current input batch, until the dirty rows reach {@link
+     * #SLICE_BYTES}.
+     */
     void executeSlice(List<ReplicaEffect> effects) {
         due.addAll(delivered);
         delivered.clear();

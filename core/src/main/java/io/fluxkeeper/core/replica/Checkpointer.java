@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * and gains nothing from a delay, so its full blocks are flushed ahead of the rows.
  */
 final class Checkpointer {
-    /** The flush interval while few rows are dirty; at least one tick. */
+    /**
+     * The interval between flushes while at most {@code CheckpointBounds.fewRows} rows are dirty. The effective
+     * interval is at least one tick.
+     */
     static final int FLUSH_MILLIS = 500;
 
-    /** The flush interval while many rows are dirty. */
+    /** The interval between flushes while the number of dirty rows exceeds {@code CheckpointBounds.fewRows}. */
     static final int WAIT_MILLIS = 10_000;
 
     private final ReplicaContext context;
@@ -34,8 +37,8 @@ final class Checkpointer {
      * The metadata of the last flushed state. It is needed to flush full change log blocks early, without the dirty
      * rows.
      *
-     * <p>Null if early flushes are not allowed. They are not allowed until the current state has been flushed once.
-     * They also require {@link SemanticsVersion#BLOCKS_AHEAD}, because older releases treat early blocks as corruption.
+     * <p>Null while early flushes are disabled. They start only after the current state has had one regular flush. They
+     * also require {@link SemanticsVersion#BLOCKS_AHEAD}, because older releases treat early blocks as corruption.
      */
     private @Nullable StateMeta flushedMeta;
 
@@ -57,7 +60,7 @@ final class Checkpointer {
         loggedBytes += entry.payload().length;
     }
 
-    /** Resets after a snapshot is installed, since the store already has all of the new state. */
+    /** Marks the whole state as flushed after a snapshot is installed, since the store already has all of it. */
     void stateReplaced() {
         flushedZxid = context.state.applied();
         flushedMeta = null;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers journal batches, and holds each peer message until the records it acknowledges are on disk. Each {@link Lane}
- * of a link is FIFO: a message that could be sent at once does not overtake one that is waiting.
+ * of a link is FIFO: a waiting message also delays all later messages in its lane.
  */
 public final class DurabilityGate {
     private record Waiting(PeerMessage message, long batch, long read) {}
@@ -61,7 +61,7 @@ public final class DurabilityGate {
         open.add(record);
     }
 
-    /** Marks all batches up to this one as durable, and releases the messages that waited for them. */
+    /** Marks all journal batches up to {@code batch} as durable, and releases the messages that waited for them. */
     void persisted(long batch) {
         if (batch <= persisted) {
             return;
@@ -70,7 +70,9 @@ public final class DurabilityGate {
         releaseAll();
     }
 
-    /** Marks all blob reads up to this one as complete, and releases the messages that waited for them. */
+    /**
+     * Marks all blob reads with numbers up to {@code read} as complete, and releases the messages that waited for them.
+     */
     void filled(long read) {
         filled = read;
         releaseAll();

@@ -16,8 +16,8 @@ final class FetchedSnapshots {
     private final Map<Long, Fetched> byTransfer = new HashMap<>();
 
     /**
-     * The snapshot whose installation is recorded in the journal but whose tree is not loaded yet; null if there is
-     * none. There is at most one, because this peer sends no message that could start another transfer until the
+     * The snapshot whose tree is waiting to be loaded; null if there is none. Its installation is already recorded in
+     * the journal. Only one snapshot can be waiting, because this peer does not start another transfer until the
      * installation is complete.
      */
     private Input.@Nullable SnapshotFetched unloaded;
@@ -48,8 +48,8 @@ final class FetchedSnapshots {
     }
 
     /**
-     * Returns the snapshot whose tree must be loaded now; null if there is none, or if its journal batch is not durable
-     * yet.
+     * Returns the snapshot whose tree must be loaded now. Returns null if no snapshot is waiting, or if the journal
+     * record of its installation is not durable yet.
      */
     Input.@Nullable SnapshotFetched toLoad(long durableBatch) {
         return durableBatch >= unloadedBatch ? unloaded : null;
@@ -69,7 +69,7 @@ final class FetchedSnapshots {
                 .state;
         Invariant.check(
                 state.applied().equals(install.zxid()) && state.digest() == install.digest(),
-                "the snapshot at %s does not match the one that the leader announced at %s",
+                "the fetched snapshot (zxid %s) differs in zxid or digest from the announced snapshot (zxid %s)",
                 state.applied(),
                 install.zxid());
         Invariant.check(!state.tree().isExcerpt(), "the snapshot at %s is not loaded", state.applied());

@@ -19,7 +19,8 @@ import io.fluxkeeper.core.replica.write.WriteProcessor;
 
 /**
  * Dispatches messages from other replicas to their processors. A message for another epoch or role is dropped, and its
- * sender retries. Forwarded writes are never dropped, because they cannot always be retried safely.
+ * sender retries. The exception is forwarded writes: they are never dropped, because they cannot always be retried
+ * safely.
  */
 final class PeerMessageDispatcher implements ReplicaMessage.Handler {
     private final ReplicaContext context;

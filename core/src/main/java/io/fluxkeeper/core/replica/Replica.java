@@ -64,7 +64,10 @@ import org.jspecify.annotations.Nullable;
  * batch, and then {@link #endOfBatch} once.
  */
 public final class Replica {
-    /** How long a connection may leave watch items unread while other connections wait for that memory. */
+    /**
+     * How long a client may leave watch items unread while other clients are waiting for the memory that those items
+     * occupy.
+     */
     private static final int UNSENT_STALL_MILLIS = 2_000;
 
     private final ReplicaContext context;
@@ -109,7 +112,7 @@ public final class Replica {
     private boolean diskLow;
 
     /**
-     * @param state the loaded state; its zxid must be the applied zxid that the broadcast was created with
+     * @param state the loaded state; {@code broadcast} must have been created with this state's applied zxid
      * @param lastBatch the number of the last batch in the journal; 0 for none
      */
     public Replica(ReplicaConfig config, AtomicBroadcast broadcast, StateMachine state, long lastBatch) {
@@ -230,7 +233,7 @@ public final class Replica {
         }
     }
 
-    /** Whether the host must run another batch even without input, because some work is spread over several batches. */
+    /** Whether the replica has unfinished work. If so, the caller must run another input batch, even an empty one. */
     public boolean hasMoreToDo() {
         return applier.hasDueEntries()
                 || watches.hasMoreToDo()
@@ -353,7 +356,9 @@ public final class Replica {
         return context.config.ensemble().foreign().count();
     }
 
-    /** Returns a warning if access control is in use but the peer port bypasses it; otherwise null. */
+    /**
+     * Returns a warning if access control is in use but the peer port accepts connections without TLS; otherwise null.
+     */
     public @Nullable String securityWarning() {
         return context.operators.warning();
     }
@@ -421,8 +426,8 @@ public final class Replica {
     }
 
     /**
-     * Handles a journal batch that has become durable. While the store is behind, the consensus layer is not notified
-     * yet. This delays the leader's commits, and so applies back-pressure.
+     * Handles a journal batch that has become durable. If the store's queue is full, the consensus layer is notified
+     * only after the store has caught up. This delays the leader's commits, and so applies back-pressure.
      */
     private void persisted(long batch) {
         Input.SnapshotFetched toLoad = fetched.toLoad(batch);
@@ -550,8 +555,8 @@ public final class Replica {
     }
 
     /**
-     * Drops the tree and the watches to free their memory. The host may also call this after the replica's last input
-     * batch.
+     * Drops the tree and the watches to free their memory. The server or simulator may also call this method after the
+     * replica's last input batch.
      */
     public void unloadTree() {
         List.copyOf(watches.connections()).forEach(watches::connectionClosed);
@@ -565,12 +570,12 @@ public final class Replica {
         applier.executeAll(effects);
         StateMachine state = fetched.remove(install);
         if (install.keepOld()) {
-            checkpointer.flushAll(effects); // the old state file is kept, so it must be complete
+            checkpointer.flushAll(effects); // the old state file will be kept, so bring it up to date
         }
         context.state = state;
         versions.stateReplaced(gate, effects);
         if (!context.loadingSnapshot) {
-            transfer(install); // must precede any effect that exposes the new state
+            transfer(install); // the store must switch to the snapshot before clients see the new state
         }
         checkpointer.stateReplaced();
         watches.stateReplaced(state.changes(), state.tree(), state.applied());
@@ -720,7 +725,7 @@ public final class Replica {
         }
     }
 
-    /** Handles the broadcast's effects, in order. */
+    /** Handles the effects that the consensus layer emits, in order. */
     private final class Sink implements Effects, Effect.Handler {
         @Override
         public long openBatch() {
@@ -804,7 +809,7 @@ public final class Replica {
 
         @Override
         public void onFetchSnapshot(Effect.FetchSnapshot fetch) {
-            applier.executeAll(effects); // the snapshot must cover every entry known to be committed
+            applier.executeAll(effects); // the snapshot is validated against this state, so update it first
             effects.add(new ReplicaEffect.StateTransfer(fetch, LocalState.of(context.state)));
         }
 

@@ -213,7 +213,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         return denial == null;
     }
 
-    /** Replies with the client's identities. The connection's handler has already verified the credential. */
+    /**
+     * Replies to an authentication request with the client's identities. The transport layer has already verified the
+     * credential.
+     */
     @Override
     public void onAuthenticate(Requested from, ClientRequest.Authenticate request) {
         replyWithIdentities(from);
@@ -240,9 +243,7 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         }
     }
 
-    /**
-     * Rejects a session's write that the connection's handler found to be invalid. The write still consumes its cxid.
-     */
+    /** Rejects a write that failed validation in the transport layer. The write still consumes its cxid. */
     void invalidWrite(ReplicaInput.InvalidWrite invalid) {
         Attachment attachment = attachedOrReject(
                 invalid.connection(), invalid.handle(), invalid.stamp().session());
@@ -310,10 +311,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     // Checks shared by all requests.
 
     /**
-     * Answers a session's write immediately if it need not go through the log. Returns whether an answer was sent. A
-     * retry of an applied write gets its recorded reply, and any other write is rejected if this peer is shutting down.
-     * The retry check comes first, because the shutdown error would wrongly tell the client that an applied write was
-     * not applied.
+     * Answers a write immediately if the write does not need to go through the log. Returns whether an answer was sent.
+     * A retry of an applied write gets its recorded reply, and any other write is rejected if this peer is shutting
+     * down. The retry check comes first, because the shutdown error would wrongly tell the client that an applied write
+     * was not applied.
      */
     private boolean answerEarly(long connection, ReplyHandle handle, WriteStamp stamp) {
         boolean throttled = repeats.isThrottled(connection);
@@ -326,8 +327,8 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
             reject(
                     handle,
                     ErrorCode.TOO_BUSY,
-                    "this peer is throttling retried writes with large replies; this write may have been applied,"
-                            + " so send it again with the same cxid");
+                    "too many retries of writes with large replies. This write may already have been applied,"
+                            + " so send it again later with the same cxid");
             return true;
         }
         if (context.shuttingDown) {

@@ -93,7 +93,7 @@ public final class DirectoryCheck {
             results.add(new Result("state", false, String.valueOf(damaged.getMessage())));
         } catch (UnsupportedStateVersionException newer) {
             throw new DataDirectoryException(
-                    "The state file " + name + " " + newer.getMessage() + ": use a newer version.");
+                    "The state file " + name + " " + newer.getMessage() + ": use a newer version of Fluxkeeper.");
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Scrubs a running peer's disk: reads the checkpoint, its blobs and the journal, in short steps on the store's thread.
  * Damaged blobs are queued to be fetched from other peers. A damaged journal segment is not repaired, because normal
- * journal trimming removes it later. The host sets the pace by how often it calls {@link #step}.
+ * journal trimming removes it later. The caller sets the pace by how often it calls {@link #step}.
  */
 public final class Scrubber {
     private static final int STEP_BYTES = 256 << 10;
@@ -61,10 +61,9 @@ public final class Scrubber {
      */
     public boolean findVanishedFiles() throws IOException {
         List<String> vanished = values.findVanished();
-        vanished.forEach(
-                name -> findings.accept(
-                        "The data file " + name
-                                + " has been deleted; fetching its values from the other peers. Exclude the data directory from cleanup jobs"));
+        vanished.forEach(name -> findings.accept("The data file " + name
+                + " has been deleted; fetching the znode data that it held from the other peers."
+                + " Exclude the data directory from cleanup jobs"));
         return !vanished.isEmpty();
     }
 
@@ -124,7 +123,7 @@ public final class Scrubber {
             }
             Zxid applied = pin.meta().applied();
             if (!applied.equals(Zxid.ZERO) && digest.value() != pin.meta().digest()) {
-                throw new DamagedStateException("its rows do not match its digest");
+                throw new DamagedStateException("the checkpoint's rows do not match its digest");
             }
             List<BlobRef> needed = blobRefs.sorted();
             stateDamaged = false;
@@ -139,8 +138,8 @@ public final class Scrubber {
                 findings.accept("The state file " + store.fileName() + " is damaged ("
                         + (damage == null ? "" : damage.getMessage())
                         + "). In an ensemble, this peer restarts to repair the file."
-                        + " If this peer is standalone, do not stop it before"
-                        + " running `fluxkeeper export`");
+                        + " If this peer is standalone, save its data with `fluxkeeper export`"
+                        + " before you stop it");
             }
             stateDamaged = true;
         }
@@ -171,7 +170,7 @@ public final class Scrubber {
                 BlobRef name = names.next();
                 BlobFiles.Found found = values.read(name, new byte[name.length()]);
                 if (found == BlobFiles.Found.WHOLE) {
-                    values.damage().repaired(name); // any earlier read error was transient
+                    values.damage().repaired(name); // the blob is readable, so any earlier error was transient
                 } else if (values.isIndexed(name)) {
                     values.damage().unreadable(name);
                 }

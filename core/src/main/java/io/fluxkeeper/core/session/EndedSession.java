@@ -27,7 +27,7 @@ public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]
         return index < 0 || index >= replies.size() ? null : RecordedReplies.unpack(replies.get((int) index));
     }
 
-    /** The bytes that these replies count against the reply limit; see {@link RecordedReplies#charge}. */
+    /** The bytes that these replies count against {@code replyBytesTotalMax}; see {@link RecordedReplies#charge}. */
     long charge() {
         return RecordedReplies.charge(
                 replies.size(),

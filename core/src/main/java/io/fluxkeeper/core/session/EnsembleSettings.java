@@ -71,14 +71,20 @@ public record EnsembleSettings(
         return Math.max(sessionTimeoutMillisMin, Math.min(wanted, sessionTimeoutMillisMax));
     }
 
-    /** The minimum session timeout for ZooKeeper clients: ZooKeeper's default, unless an operator has changed it. */
+    /**
+     * The minimum session timeout for ZooKeeper clients. This is {@code sessionTimeoutMillisMin} if an operator has
+     * changed that setting from its default; otherwise it is ZooKeeper's default minimum.
+     */
     public int zooKeeperTimeoutMillisMin() {
         return sessionTimeoutMillisMin == DEFAULT.sessionTimeoutMillisMin
                 ? ZOOKEEPER_TIMEOUT_MILLIS_MIN
                 : sessionTimeoutMillisMin;
     }
 
-    /** The maximum session timeout for ZooKeeper clients: ZooKeeper's default, unless an operator has changed it. */
+    /**
+     * The maximum session timeout for ZooKeeper clients. This is {@code sessionTimeoutMillisMax} if an operator has
+     * changed that setting from its default; otherwise it is ZooKeeper's default maximum.
+     */
     public int zooKeeperTimeoutMillisMax() {
         return sessionTimeoutMillisMax == DEFAULT.sessionTimeoutMillisMax
                 ? ZOOKEEPER_TIMEOUT_MILLIS_MAX

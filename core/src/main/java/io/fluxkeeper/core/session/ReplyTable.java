@@ -55,7 +55,7 @@ final class ReplyTable {
         return RecordedReplies.zxidOf(at(last));
     }
 
-    /** The bytes that this table counts against the reply limit; see {@link RecordedReplies#charge}. */
+    /** The bytes that this table counts against {@code replyBytesTotalMax}; see {@link RecordedReplies#charge}. */
     long charge() {
         return RecordedReplies.charge(count(), bytes);
     }
@@ -128,7 +128,7 @@ final class ReplyTable {
         first++;
     }
 
-    /** Replaces the table's reply and flushes the changed row at once. The table must hold exactly one reply. */
+    /** Replaces the table's only reply and flushes the changed row at once. The table must hold exactly one reply. */
     void replaceOnly(SessionId id, byte[] reply, SessionTable.Sink sink) {
         Invariant.check(count() == 1, "the reply table of session %s must hold exactly one reply", id);
         long cxid = last;

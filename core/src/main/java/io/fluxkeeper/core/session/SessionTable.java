@@ -31,10 +31,10 @@ public final class SessionTable {
 
     private EnsembleSettings settings;
 
-    /** Cached from the settings, since each write needs it. */
+    /** The {@code enforceAcls} setting, cached because every write reads it. */
     private boolean enforcesAcls;
 
-    /** Cached from the settings, since each write needs it. */
+    /** The {@code replyBytesTotalMax} setting, cached because every write reads it. */
     private long replyBytesTotalMax;
 
     /** The sum of {@link RecordedReplies#charge} over live and ended sessions. */
@@ -66,7 +66,7 @@ public final class SessionTable {
 
         void sessionRemoved(SessionId id, long hash);
 
-        /** @return the hash of the row */
+        /** Reports a newly recorded reply, and returns the hash of its row. */
         long replyAdded(SessionId id, long cxid, byte[] reply);
 
         void replyRemoved(long hash);

@@ -54,7 +54,7 @@ public record SettingDefinition(String name, int since, long initial, long min, 
         return byName;
     }
 
-    /** Returns null for an unknown name. */
+    /** Returns the definition of the setting with this name; null if the name is unknown. */
     public static @Nullable SettingDefinition named(String name) {
         return ALL.get(name);
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param ended the session that was closed or expired; null for none
  * @param defect the internal error behind a {@code SYSTEM_ERROR} reply, for logs and alerts; null for none. Not part of
  *     the replicated state
- * @param denied a permission that the writer lacked but did not need, since ACLs are not enforced; null for none
+ * @param denied a missing permission that was ignored because ACLs are not enforced; null for none
  */
 public record Applied(
         @Nullable Transaction transaction,

@@ -56,8 +56,9 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     }
 
     /**
-     * Returns the consecutive log entries after the state. Under Multi-Paxos, this includes entries that are accepted
-     * but not yet chosen: this peer is now the only voter, so its own vote is enough to choose them.
+     * Returns the consecutive log entries that follow the state's last applied zxid. Under Multi-Paxos, this includes
+     * entries that are accepted but not yet chosen: this peer is now the only voter, so its own vote is enough to
+     * choose them.
      */
     private static List<ReplicatedEntry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self)
             throws IOException {

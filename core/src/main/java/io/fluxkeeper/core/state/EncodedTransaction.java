@@ -60,7 +60,7 @@ public final class EncodedTransaction {
         return bytes;
     }
 
-    /** Returns the bytes with this timestamp, for the local leader's log. */
+    /** Writes the timestamp into the encoded transaction and returns the bytes. Used when this peer is the leader. */
     public byte[] take(long timeMillis) {
         byte[] timed = take();
         TransactionCodec.stampTime(timed, timeMillis);

@@ -64,7 +64,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
      * The computed effects of a transaction.
      *
      * @param plan the changes to install in the tree; null for none
-     * @param recordUnder the stamp under which to record the reply; null if it is not recorded
+     * @param recordUnder the session and cxid under which to record the reply; null if it is not recorded
      * @param session the opened or attached session; null for none
      * @param ends the session to end; null for none
      * @param settings the new ensemble settings; null if unchanged
@@ -78,7 +78,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             @Nullable SessionId ends,
             @Nullable EnsembleSettings settings,
             @Nullable RuntimeException defect) {
-        /** An outcome that only replies and changes nothing. */
+        /** Returns an outcome that sends this reply and leaves the state unchanged. */
         static Outcome answer(ServerReply reply) {
             return new Outcome(reply, null, null, null, null, null, null);
         }
@@ -113,7 +113,10 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         return install(transaction, outcome);
     }
 
-    /** The result of an entry that failed before it consumed a cxid. Only the applied zxid advances. */
+    /**
+     * Returns the result of a log entry that hit an internal error before it consumed a cxid. Only the applied zxid
+     * advances.
+     */
     Applied refused(@Nullable Transaction transaction, RuntimeException defect) {
         return new Applied(transaction, systemError(), List.of(), null, null, defect, null);
     }
@@ -171,7 +174,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             return refused != null
                     ? new Outcome(refused, null, stamp, null, null, null, null)
                     : new Outcome(replyOf(write, plan.results()), plan, stamp, null, null, null, null);
-        } catch (RuntimeException e) { // must still consume the cxid, or the session would be stuck
+        } catch (RuntimeException e) {
+            // The failed write must still consume its cxid, or the session's later writes would be blocked.
             return new Outcome(systemError(), null, stamp, null, null, null, e);
         }
     }
@@ -194,7 +198,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
                 return new Outcome(refused, null, stamp, null, null, null, null);
             }
             return new Outcome(new ServerReply.Chosen(zxid, hold, plan.results()), plan, stamp, null, null, null, null);
-        } catch (RuntimeException e) { // must still consume the cxid, or the session would be stuck
+        } catch (RuntimeException e) {
+            // The failed write must still consume its cxid, or the session's later writes would be blocked.
             return new Outcome(systemError(), null, stamp, null, null, null, e);
         }
     }

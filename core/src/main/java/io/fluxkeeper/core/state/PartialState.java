@@ -38,8 +38,8 @@ public final class PartialState {
     private static final int PAGE_BYTES = 256 << 10;
     private static final int LOSSES_NAMED_MAX = 10;
     /**
-     * The znode named by the first entry of the salvaged state's new change log. That entry must name some znode, and
-     * this one always exists and never holds a blob.
+     * The path used for the placeholder entry that starts the salvaged state's change log. Every entry needs a path.
+     * This znode is suitable because it always exists and never holds a blob.
      */
     private static final ZnodePath MARKER = ZnodePath.of("/zookeeper/config");
 
@@ -211,7 +211,7 @@ public final class PartialState {
                 SettingDefinition.of(Math.toIntExact(rows.getOrDefault(SemanticsVersion.SETTING, 0L)))) {
             long assumed = setting.name().equals(SettingDefinition.ENFORCE_ACLS) ? 1 : setting.initial();
             if (rows.putIfAbsent(setting.name(), assumed) == null) {
-                losses.add("the setting " + setting.name() + ", which is now " + assumed);
+                losses.add("the setting " + setting.name() + ", which was reset to " + assumed);
             }
         }
         return rows;

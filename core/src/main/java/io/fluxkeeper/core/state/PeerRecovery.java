@@ -63,7 +63,7 @@ public final class PeerRecovery {
      * @param acceptLoss the operator's {@code --accept-loss}: continue with what is left of damaged data
      * @param supportedVersion the newest semantics version that this release supports; data that needs a newer one is
      *     rejected
-     * @param startBits random bits that identify this run
+     * @param startBits random bits that identify this startup of the peer
      */
     public record Options(
             PeerId self,
@@ -201,15 +201,14 @@ public final class PeerRecovery {
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
                             + members.describe() + ", but this peer is configured with " + describe(configured)
                             + ", which cannot form a majority. Keep the directory and list all members in --ensemble."
-                            + " If the others are permanently lost, start once with --accept-loss.");
+                            + " If the other members are permanently lost, start once with --accept-loss.");
         }
         if (journal.membership() == Membership.FOUNDED) {
             membership = membership.withInitialConfig(configured);
         }
         if (options.acceptLoss() && !acceptLoss) {
-            journal.note(
-                    "--accept-loss was already used and applies to one start only. To use it again, first start the"
-                            + " peer once without it.");
+            journal.note("--accept-loss is ignored: it applies to one start only and was already used."
+                    + " To use the flag again, first start the peer once without it.");
         }
         membership = membership
                 .with(membership.boots().next(options.startBits()))
@@ -236,7 +235,8 @@ public final class PeerRecovery {
                 && journal.acceptedEpoch() > 0
                 && !journal.note().isEmpty()) {
             throw new DataDirectoryException("The data directory " + files.location()
-                    + " was restored from a backup and is damaged: empty it and restore again. " + journal.note());
+                    + " was restored from a backup and is damaged. Empty the directory and restore again. "
+                    + journal.note());
         }
     }
 

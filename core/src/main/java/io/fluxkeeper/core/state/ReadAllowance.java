@@ -20,8 +20,8 @@ public final class ReadAllowance {
     private int left;
 
     /**
-     * The size limit for the next listing. Rejecting a listing as too large still costs a scan of this many bytes of
-     * names. Each rejection therefore halves the limit, so that all rejected listings together scan at most twice
+     * The size limit for the next listing. A listing must be scanned up to this limit before it can be rejected as too
+     * large. Each rejection therefore halves the limit, so that all rejected listings together scan at most twice
      * {@link #bytesMax}.
      */
     private int listingBytesMax;
@@ -44,7 +44,7 @@ public final class ReadAllowance {
         }
         long bytes = reply.readBytes();
         // The read above can exceed its limit, because an ACL and the first name of a listing are always returned. So
-        // check the size again here, unless the allowance is still unused.
+        // check the size again here, unless no earlier result has used any of the allowance.
         if (left < bytesMax && bytes > Math.max(left, ALWAYS_RETURNED_BYTES)) {
             return ServerReply.Refused.of(
                     state.applied(),

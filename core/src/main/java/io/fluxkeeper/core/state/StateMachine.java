@@ -84,8 +84,8 @@ public final class StateMachine {
     }
 
     /**
-     * An empty state at that zxid. Its digest is 0, like that of an empty store. The first transaction adds the rows
-     * for the built-in znodes and the settings.
+     * Creates an empty state whose last applied zxid is {@code applied}. Its digest is 0, like that of an empty store.
+     * The first transaction adds the rows for the built-in znodes and the settings.
      */
     public StateMachine(EnsembleSettings initialSettings, Zxid applied) {
         this(initialSettings, applied, SemanticsVersion.known());
@@ -104,7 +104,7 @@ public final class StateMachine {
         initialRowsDue = true;
     }
 
-    /** A loaded state. */
+    /** Creates a state machine from components that were loaded from a store. */
     StateMachine(
             ZnodeTree tree,
             SessionTable sessions,
@@ -129,7 +129,7 @@ public final class StateMachine {
 
     /**
      * Applies the next log entry. The same state and payload give the same result on every peer. An empty payload is a
-     * no-op, which consensus uses to fill a slot.
+     * no-op, which consensus uses to fill a gap in the log.
      *
      * @throws UnknownFormatException if a newer release wrote the entry; other peers apply it, so this peer must stop
      */
@@ -373,8 +373,8 @@ public final class StateMachine {
     }
 
     /**
-     * The size of the full change log blocks, which can be flushed before the other rows. Included in {@link
-     * #dirtyBytes}.
+     * The size of the change log blocks that have filled up. These blocks can be flushed before the other rows. The
+     * size is included in {@link #dirtyBytes}.
      */
     public long fullBlockBytes() {
         return rows.fullBlockBytes();

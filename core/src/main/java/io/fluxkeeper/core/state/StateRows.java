@@ -81,7 +81,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     }
 
     /**
-     * Removes and returns only the full blocks.
+     * Removes and returns the change log blocks that have filled up.
      *
      * @param flushed the metadata of the last flushed state
      */
@@ -105,9 +105,9 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     List<StateChange> takeChanges() {
         blockGrown();
         List<StateChange> taken = changes;
-        taken.addAll(0, takeFull()); // blocks go first: later changes may delete them
+        taken.addAll(0, takeFull()); // change log blocks go first: later changes may delete them
 
-        changes = new ArrayList<>(taken.size() + taken.size() / 8 + 8); // expect a similar number next time
+        changes = new ArrayList<>(taken.size() + taken.size() / 8 + 8); // expect a similar number of changes
         bytes = 0;
         return taken;
     }

@@ -41,7 +41,7 @@ final class StateSelection {
     private final Algorithm consensus;
     private final int supportedVersion;
     private final boolean acceptLoss;
-    /** The state file that the journal named before this startup. */
+    /** The name of the current state file, as recorded in the journal before this startup. */
     private final String listed;
 
     private @Nullable StateStore store;
@@ -80,12 +80,12 @@ final class StateSelection {
         return selected;
     }
 
-    /** The content of the selected store. */
+    /** The state machine that was loaded from the selected store. */
     StateMachine state() {
         return state;
     }
 
-    /** Whether the selected store differs from the state file that the journal named before this startup. */
+    /** Whether the selected store differs from the state file that was recorded in the journal before this startup. */
     boolean replacesListed(StateStore selected) {
         return !selected.fileName().equals(listed);
     }
@@ -168,7 +168,7 @@ final class StateSelection {
         checkValues();
         if (meta.applied().isAfter(journal.last()) && !journal.decide(meta.applied(), meta.chain())) {
             repairable &= journal.damageFound() != null;
-            journal.loseVote("The journal ends at " + journal.last() + ", but the state file is newer, at zxid "
+            journal.loseVote("The journal ends at zxid " + journal.last() + ", but the state file is newer, at zxid "
                     + meta.applied());
             restartLogAt(opened.fileName(), meta);
             return opened;
@@ -191,8 +191,8 @@ final class StateSelection {
     private void restartLogAt(String file, StateMeta checkpoint) {
         journal.restartAt(file, checkpoint.applied(), checkpoint.chain());
         if (consensus == Algorithm.ZAB) {
-            // Under Zab, the peer's epochs must be at least the epoch of its last transaction. A journal that was
-            // rolled back may have recorded only older epochs.
+            // Under Zab, the epochs that the peer has recorded must not be lower than the epoch of its last
+            // transaction. They can be lower if the journal was rolled back, so raise them.
             journal.raiseEpochsTo(checkpoint.applied().epoch());
         }
     }
@@ -222,7 +222,10 @@ final class StateSelection {
         }
     }
 
-    /** Verifies the loaded state's blobs. In an ensemble, a peer with unreadable blobs keeps its state and its vote. */
+    /**
+     * Verifies the loaded state's blobs. If some are unreadable, an ensemble member keeps its state and its vote, and
+     * fetches those blobs from other peers.
+     */
     private void checkValues() throws IOException {
         BlobCheck check = BlobCheck.of(values, blobRefs, state.tree());
         if (check.isPassed()) {
@@ -240,7 +243,10 @@ final class StateSelection {
         }
     }
 
-    /** Rebuilds the state from the journal if the journal has the whole history; otherwise resets the history. */
+    /**
+     * Rebuilds the state from the journal if the journal has the whole history; otherwise discards the journal's
+     * entries and chooses a new starting state.
+     */
     private StateStore rebuild(String reason) throws IOException {
         if (!journal.base().equals(Zxid.ZERO)) {
             return resetHistory(reason);
@@ -272,7 +278,7 @@ final class StateSelection {
             checkValues();
             StateMeta meta = opened.meta();
             restartLogAt(left, meta);
-            journal.note("Resuming from the state file " + left + ", at " + meta.applied() + ".");
+            journal.note("Resuming from the state file " + left + " at zxid " + meta.applied() + ".");
             return opened;
         }
         emptied = true;
@@ -301,9 +307,9 @@ final class StateSelection {
     }
 
     /**
-     * Whether this peer may continue from that state file. The file may be a snapshot that was received but never
-     * installed. Under Zab, such a snapshot can be from an epoch that this peer has not joined, and must then not be
-     * used.
+     * Whether this peer may continue from the state file with this metadata. The file may be a snapshot that was
+     * received but never installed. Under Zab, such a snapshot can be from an epoch that this peer has not joined, and
+     * must then not be used.
      */
     private boolean fitsEpochs(StateMeta meta) {
         return journal.ensembleId() != 0
@@ -318,14 +324,14 @@ final class StateSelection {
         if (journal.membership() != Membership.LEARNER || !repairable) {
             copy.invalidate();
         } else if (journal.hasJustLostVote() && !copy.keep()) {
-            journal.note("Not enough disk space to keep a copy of the damaged journal: this peer can only recover"
-                    + " from a leader.");
+            journal.note("Not enough disk space to keep a copy of the damaged journal for repair."
+                    + " This peer can only recover from a leader.");
         }
     }
 
     /**
-     * The name of the state file that this startup has stopped using; empty for none. Usually this is the file that the
-     * journal named. It can be another file if the journal is damaged or an earlier startup was interrupted.
+     * The name of the state file that this startup has stopped using; empty for none. Usually this is the file recorded
+     * in the journal. It can be another file if the journal is damaged or an earlier startup was interrupted.
      */
     String abandonedFile(StateStore opened) throws IOException {
         List<String> others = new ArrayList<>(stores.names());

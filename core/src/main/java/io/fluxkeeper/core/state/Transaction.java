@@ -30,8 +30,9 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
      * Identifies the request that a transaction came from.
      *
      * @param peer the peer that the client is connected to
-     * @param incarnation identifies that peer's run, so that the peer never answers requests from before a restart
-     * @param number the request's number in that run; 0 if no client made the request
+     * @param incarnation changes each time that peer starts, so that the peer never answers requests from before a
+     *     restart
+     * @param number the request's number within that incarnation; 0 if no client made the request
      */
     public record Origin(PeerId peer, long incarnation, long number) {}
 
@@ -92,10 +93,10 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     /**
      * Operations on the tree, applied atomically.
      *
-     * @param stamp null for a write outside any session
+     * @param stamp the write's session and cxid; null for a write outside any session
      * @param generation the session's generation on the peer that received the request; 0 without a stamp
      * @param multi whether the client sent a multi request, which may contain just one operation
-     * @param identities the client's identities, as resolved by the origin
+     * @param identities the client's identities, as resolved by the peer that received the request
      */
     public record Write(
             @Nullable WriteStamp stamp,

@@ -39,7 +39,11 @@ final class ChunkIterator implements Iterator<StateChunk> {
         return reportingDamage(this::current) != null;
     }
 
-    /** @throws UncheckedIOException wrapping a {@link DamagedStateException}; the state must then not be transferred */
+    /**
+     * Returns the next chunk of rows.
+     *
+     * @throws UncheckedIOException wrapping a {@link DamagedStateException}; the state must then not be transferred
+     */
     @Override
     public StateChunk next() {
         Rows from = reportingDamage(this::current);

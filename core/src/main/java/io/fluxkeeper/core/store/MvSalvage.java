@@ -20,7 +20,7 @@ final class MvSalvage implements StateSalvage {
     private final String name;
     private final PeerId peer;
     private final Closeable owned;
-    /** Null if the file cannot be opened at all. */
+    /** The opened MVStore; null if the file cannot be opened at all. */
     private final @Nullable MVStore store;
 
     /**
@@ -67,8 +67,7 @@ final class MvSalvage implements StateSalvage {
         } else {
             for (int i = 0; i <= page.getKeyCount() && !rows.isFull(); i++) {
                 int child = i;
-                // Child i holds only keys below the page's key i, so skip the child if that key is not above the lower
-                // bound.
+                // Child i holds only keys below separator key i. Skip the child if all those keys lie before the range.
                 if (child == page.getKeyCount() || page.getKey(child).compareTo(from) > 0) {
                     walk(unlessDamaged(() -> page.getChildPage(child)), depth + 1, from, rows);
                 }

@@ -128,8 +128,8 @@ final class MvStateStore implements StateStore {
             file = new StateFile(name, shared == null ? files.open(name) : shared);
             return new MvStateStore(files, file, lock, name, peer);
         } catch (IOException | RuntimeException | AssertionError | OutOfMemoryError unreadable) {
-            // Treat all of these as corruption, since the exception type depends on which bytes are corrupt. Opening
-            // reads very little, so even running out of memory means that MVStore trusted a corrupt length.
+            // Treat all of these exceptions as corruption, since the exception type depends on which bytes are corrupt.
+            // Opening reads very little, so even running out of memory means that MVStore trusted a corrupt length.
             if (file != null) {
                 file.abandon(unreadable);
             }
@@ -305,15 +305,16 @@ final class MvStateStore implements StateStore {
     @Override
     public Pin pinOnDisk() throws IOException {
         if (!files.list().contains(fileName)) {
-            throw new DamagedStateException(fileName + " has been deleted; a clean shutdown recreates it");
+            throw new DamagedStateException(
+                    fileName + " has been deleted; the peer will recreate the file when it shuts down cleanly");
         }
         Pin held = pin();
         MvStateStore second = start(files, fileName, peer, held::close, file.readOnly());
         try {
             second.meta = second.readMeta(Integer.MAX_VALUE);
             if (!second.meta.equals(meta)) {
-                throw new DamagedStateException(
-                        fileName + " on disk is at zxid " + second.meta.applied() + ", expected " + meta.applied());
+                throw new DamagedStateException(fileName + " on disk is at zxid " + second.meta.applied()
+                        + ", but the last checkpoint was at zxid " + meta.applied());
             }
             return second.new VersionPin(() -> {
                 second.store.closeImmediately();
@@ -424,7 +425,7 @@ final class MvStateStore implements StateStore {
             int format = in.readInt();
             if (format < FIRST_FORMAT || format > formatMax) {
                 throw new DataDirectoryException("The state file " + fileName + " has format " + format
-                        + "; this version reads " + FIRST_FORMAT + " to " + formatMax + ": start "
+                        + "; this version reads formats " + FIRST_FORMAT + " to " + formatMax + ": start "
                         + (format > formatMax ? "a newer" : "an older") + " version.");
             }
             int owner = in.readInt();

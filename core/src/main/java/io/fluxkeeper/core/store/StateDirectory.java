@@ -32,9 +32,8 @@ public interface StateDirectory extends StateStores {
     void deleteAllBut(String fileName) throws IOException;
 
     /**
-     * Returns the names of the state files that were set aside. The list includes the corrupt file that
-     * {@link #keepDamaged} kept, if there is one. If {@link #keepAllBut} has renamed {@code fileName}, the list also
-     * includes that file's new name.
+     * Returns the names of the state files that recovery has set aside. These are the corrupt file kept by {@link
+     * #keepDamaged}, if any, and the new name of {@code fileName}, if {@link #keepAllBut} has renamed that file.
      */
     List<String> setAside(String fileName) throws IOException;
 

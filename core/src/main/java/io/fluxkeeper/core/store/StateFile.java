@@ -33,7 +33,9 @@ final class StateFile extends RandomAccessStore {
     /** The largest write buffer that MVStore would reuse by itself. */
     private static final int SMALL_BYTES_MAX = 4 << 20;
 
-    /** The largest write buffer that is reused. Only occasional commits to a large state need more. */
+    /**
+     * The largest write buffer that is reused. A commit rarely needs a larger buffer, and only if the state is large.
+     */
     static final int KEPT_BYTES_MAX = (int) MemoryBudgets.ofThisJvm().storeBuffer();
 
     /**
@@ -257,9 +259,9 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Keeps the buffer for reuse. The first buffer that grows beyond {@link #SMALL_BYTES_MAX} is dropped instead, and
-     * its replacement is allocated at {@link #KEPT_BYTES_MAX} straight away. Growing the buffer later could fail: a
-     * heap full of large values can be too fragmented, even if enough memory is free in total.
+     * Keeps the buffer for reuse. The first time a buffer grows beyond {@link #SMALL_BYTES_MAX}, it is replaced by one
+     * of the maximum size, {@link #KEPT_BYTES_MAX}. Growing the buffer later could fail: a heap full of large values
+     * can be too fragmented, even if enough memory is free in total.
      */
     @Override
     public void releaseWriteBuffer(WriteBuffer buffer) {

@@ -12,8 +12,8 @@ import java.util.HexFormat;
  */
 public record StateMeta(Zxid applied, long chain, long digest) {
     /**
-     * Returns the lowest key of a change log block that starts after this checkpoint. The store can hold such blocks
-     * because a {@link StateDelta} may write them early to free heap.
+     * Returns the lower bound for the keys of change log blocks that start after this checkpoint. The store can already
+     * hold such blocks, because a {@link StateDelta} may write them early to free heap.
      */
     public String firstKeyAhead() {
         return HexFormat.of().toHexDigits(applied.value() + 1);

@@ -55,7 +55,8 @@ public interface StateStore extends AutoCloseable {
     Pin pin() throws IOException;
 
     /**
-     * Pins the rows of the last checkpoint, excluding blobs. The pin reads from the file and bypasses all caches.
+     * Pins the rows of the last checkpoint, excluding blobs. The returned {@code Pin} reads from the file and bypasses
+     * all caches.
      *
      * @throws DamagedStateException if the file is gone, or a restart would not find that checkpoint in it
      */
@@ -73,8 +74,8 @@ public interface StateStore extends AutoCloseable {
     default void recreateIfDeleted() throws IOException {}
 
     /**
-     * Whether a reader of a {@link #pin} has found corruption since the last call. If so, the snapshot transfer or
-     * backup that was reading the pin has failed.
+     * Whether corruption was found in a pinned checkpoint (see {@link #pin}) since the last call. If so, the snapshot
+     * transfer or backup that was reading the checkpoint has failed.
      */
     default boolean pollDamage() {
         return false;

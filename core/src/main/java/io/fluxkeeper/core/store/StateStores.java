@@ -18,9 +18,9 @@ public interface StateStores {
     void delete(String fileName) throws IOException;
 
     /**
-     * Renames an obsolete file so that recovery ignores it and the operator can inspect it. If the limit of kept files
-     * is reached, deletes it instead, since the earlier files say more about what went wrong. The file must not be
-     * open.
+     * Renames an obsolete file so that recovery ignores it and the operator can inspect it. If the maximum number of
+     * such files already exists, deletes this file instead, since the earlier files say more about what went wrong. The
+     * file must not be open.
      *
      * @return the new name, or null if the file was deleted
      */

@@ -363,7 +363,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
         @Override
         public void close() {
-            // Committed versions stay in the file.
+            // Nothing to do: committed versions stay in the simulated file.
         }
     }
 

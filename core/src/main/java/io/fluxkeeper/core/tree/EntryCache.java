@@ -45,7 +45,7 @@ final class EntryCache {
     }
 
     /**
-     * Adds an entry. The entry is not evicted before the next call of this method or {@link #flushed}.
+     * Adds an entry. The entry stays cached at least until the next call of this method or {@link #flushed}.
      *
      * @param created whether the znode is new; the caller must then make the entry dirty
      */
@@ -92,8 +92,8 @@ final class EntryCache {
     }
 
     /**
-     * Makes an entry evictable after its row was flushed, and updates the cache's size. A znode that has not been used
-     * since its creation is evicted at once, so that a bulk load does not fill the cache.
+     * Makes an entry evictable after its row was flushed, and updates the cache's size. A new znode that has not been
+     * used yet is evicted at once, so that a bulk load does not fill the cache.
      */
     void flushed(ZnodeEntry entry) {
         if (entry.weight == 0 && !entry.used) {

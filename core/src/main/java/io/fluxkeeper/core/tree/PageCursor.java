@@ -2,7 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import java.util.Arrays;
 
-/** A position in {@link Pages}. Any change to the map invalidates it. */
+/** A position in {@link Pages}. Any change to the pages invalidates the cursor. */
 final class PageCursor {
     private final Varint.Reader header;
 
@@ -110,7 +110,7 @@ final class PageCursor {
         moveTo(end);
     }
 
-    /** Moves to the next record of the map. */
+    /** Moves to the next record, which may be on a later page. */
     void next() {
         nextInPage();
         skipExhaustedPages();

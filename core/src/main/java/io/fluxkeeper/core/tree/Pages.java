@@ -64,7 +64,7 @@ final class Pages {
 
     /**
      * Estimates the heap needed to store this many bytes in a page. A page's array has up to 25% spare capacity, so the
-     * estimate adds half of that.
+     * estimate adds the average, 12.5%.
      */
     static long withSlack(long bytes) {
         return bytes + bytes / 8;
@@ -175,7 +175,7 @@ final class Pages {
      * changes, because keys are prefix-compressed.
      *
      * @param shared the length of the prefix that the record's key shares with its new predecessor
-     * @param prefix a key that starts with the bytes that the record currently omits
+     * @param prefix a key from which to copy the prefix bytes that the record currently omits
      * @return the page offset of the record's first unchanged byte
      */
     private int rewriteHeader(int shared, byte[] prefix) {

@@ -18,7 +18,7 @@ public final class PathTrie<V> {
 
         @Nullable V value;
 
-        /** Keyed by the first character of the child's label. */
+        /** The child nodes, keyed by the first character of their labels. */
         Map<Character, Node<V>> children = Map.of();
 
         Node(String label) {

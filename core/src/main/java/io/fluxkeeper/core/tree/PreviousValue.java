@@ -19,8 +19,8 @@ final class PreviousValue {
 
     /**
      * Checks that the znode's previous value can be returned, if the operation asks for it. The operation is rejected
-     * if the value is too large or the writer may not read it. Otherwise the operation would destroy the value without
-     * the client ever receiving it.
+     * if the value is too large or the writer may not read it. Without this check, the operation would destroy the
+     * value without the client ever receiving it.
      *
      * @param znode null if the znode does not exist
      * @return the rejection, or null if the operation may proceed

@@ -29,7 +29,9 @@ final class QuotaAudit {
             Quotas.Quota quota =
                     Invariant.present(indexed.get(limited), "the quota of %s is missing from the index", limited);
             Invariant.check(
-                    quota.limits().equals(limits), "the indexed limits of %s differ from the stored ones", limited);
+                    quota.limits().equals(limits),
+                    "the limits of %s in the quota index differ from its stored limits",
+                    limited);
             QuotaUse use = recount(limited);
             Invariant.check(
                     quota.use().equals(use),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * index is derived from the znodes and updated on every change; it is not persisted.
  */
 public final class Quotas {
-    /** Keyed by the path that has the quota. */
+    /** The quotas, keyed by the path that they apply to. */
     private final Map<String, Quota> byPath = new HashMap<>();
 
     /** All quotas, indexed for finding those on a path and its ancestors. */

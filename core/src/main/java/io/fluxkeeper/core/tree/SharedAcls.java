@@ -43,7 +43,7 @@ final class SharedAcls {
      */
     private final Map<String, Shared> byEncoding = new HashMap<>();
 
-    /** Indexed by id minus 1. */
+    /** The shared ACLs. The ACL with id {@code n} is at index {@code n - 1}. */
     private final List<@Nullable Shared> byId = new ArrayList<>();
 
     private final ArrayDeque<Integer> freeIds = new ArrayDeque<>();
@@ -106,7 +106,7 @@ final class SharedAcls {
         private final List<@Nullable Shared> byId;
         private final long listBytes;
 
-        /** The heap that the snapshot retains if the tree releases all of its ACLs. */
+        /** The heap that this snapshot retains once the tree no longer uses any of these ACLs. */
         final long heapBytes;
 
         private Snapshot(List<@Nullable Shared> byId, long aclBytes) {

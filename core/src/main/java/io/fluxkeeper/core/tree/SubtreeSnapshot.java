@@ -122,7 +122,10 @@ public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSuppli
         private final PageCursor cursor;
         private final IntPredicate readable;
 
-        /** The key at which the most recent unreadable subtree ends. Keys before it are not counted. */
+        /**
+         * The upper bound of the last subtree that was skipped because the client may not read it. Keys below this
+         * bound are not counted.
+         */
         private byte[] hiddenEnd = {};
 
         /**

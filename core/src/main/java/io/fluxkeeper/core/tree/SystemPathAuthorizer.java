@@ -56,7 +56,7 @@ final class SystemPathAuthorizer {
         return why;
     }
 
-    /** Returns the path whose quota is described by this znode below {@link QuotaPaths#TOP}. */
+    /** Maps a znode below {@link QuotaPaths#TOP} to the path that its quota applies to. */
     private static String subjectOf(String path) {
         String subject = QuotaPaths.isLimits(path) ? QuotaPaths.limitedBy(path) : QuotaPaths.usedIn(path);
         return subject == null ? path.substring(QuotaPaths.TOP.length()) : subject;

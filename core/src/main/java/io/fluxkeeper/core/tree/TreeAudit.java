@@ -44,7 +44,7 @@ final class TreeAudit {
                 path));
         Invariant.check(
                 rowBytes == rowBytesKept,
-                "the rows take %s bytes, but their counter records %s",
+                "the znode rows take %s bytes, but their size counter records %s",
                 rowBytes,
                 rowBytesKept);
         Invariant.check(owned == indexed, "%s znodes are ephemeral, but the ephemeral index lists %s", owned, indexed);

@@ -63,7 +63,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         return this;
     }
 
-    /** One part for each operation that enlarges the tree. */
+    /** Returns the estimated growth of each operation that enlarges the tree. */
     public List<Part> parts() {
         return parts;
     }
@@ -121,7 +121,8 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
             excess += inherited;
         }
         ZnodeEntry existing = create.mode().isSequential() ? null : tree.entry(path);
-        if (existing != null) { // the create succeeds only if this znode is deleted first
+        if (existing != null) {
+            // The znode exists, so the create can succeed only after a delete. Count only the size difference.
             return addPart(create, bytes - existing.ownBytes(), 0, excess - existing.excess());
         }
         int znodes = 1;

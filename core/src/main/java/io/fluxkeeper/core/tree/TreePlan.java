@@ -92,7 +92,7 @@ public final class TreePlan {
 
     private int parentsAdded;
 
-    /** Created on the first subtree deletion. */
+    /** Plans this transaction's subtree deletions; null until the first one. */
     private @Nullable SubtreeDeletion subtrees;
 
     /** Checks the writer's permissions. By default everything is allowed. */
@@ -104,10 +104,10 @@ public final class TreePlan {
     /** Whether this transaction changes quota limits. */
     private boolean setsLimits;
 
-    /** Created when a quota first has to be checked. */
+    /** Checks this transaction against the quotas; null until the first check. */
     private @Nullable QuotaPlan quotas;
 
-    /** Null if the transaction writes no blobs. */
+    /** Creates the blob references for this transaction; null if the transaction writes no blobs. */
     private @Nullable EntryBlobs values;
 
     /** A path and its planned znode; {@code after} is null if the znode will not exist. */
@@ -127,8 +127,10 @@ public final class TreePlan {
     /** Receives the planned changes. */
     interface Visitor {
         /**
-         * @param entry null for a create
-         * @param after null for a delete
+         * Receives the planned change of one znode.
+         *
+         * @param entry the znode's current entry in the tree; null for a create
+         * @param after the znode after the change; null for a delete
          */
         void changed(String path, @Nullable ZnodeEntry entry, @Nullable Znode after);
     }
@@ -535,7 +537,11 @@ public final class TreePlan {
                 : checkVersion(path, znode, "version", znode.version(), expected);
     }
 
-    /** @param what the kind of version, for the message */
+    /**
+     * Rejects the operation if the actual version does not match the expected one.
+     *
+     * @param what the kind of version, for the message
+     */
     private @Nullable Refused checkVersion(String path, Znode znode, String what, int actual, int expected) {
         if (expected == Operation.ANY_VERSION || expected == actual) {
             return null;
@@ -574,6 +580,7 @@ public final class TreePlan {
     /**
      * Rejects a change that would exceed a quota.
      *
+     * @param count the change in the number of znodes
      * @param bytes the change in data size
      */
     private @Nullable Refused checkQuota(String path, int count, int bytes) {
@@ -661,8 +668,8 @@ public final class TreePlan {
     }
 
     /**
-     * Returns the plan's slot for the path. If the plan has none, returns a new slot, which is added to the plan only
-     * when {@code put} is called with it.
+     * Returns the plan's record for the path, or a new record if the plan has not changed that path. A new record joins
+     * the plan only when it is passed to {@code put}.
      */
     private Planned slotFor(String path) {
         Planned slot = find(path);

@@ -8,13 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists, walks and counts subtrees, each of which is a range of keys in the pages. */
 final class TreeScans {
-    /** Keys up to this length are too short to cause any {@link ZnodeEntry#excess} by themselves. */
+    /**
+     * A key up to this length is too short to count against quotas (see {@link ZnodeEntry#excess}), unless the znode
+     * has other overhead such as an ACL.
+     */
     private static final int SHORT_KEY_BYTES = 256;
 
     private final ZnodeMap znodes;
     private final Pages pages;
 
-    /** The totals of a subtree, as a quota counts them. */
+    /**
+     * The quota usage of a subtree: its number of znodes, its data size, and the extra bytes of long paths and ACLs.
+     */
     record Usage(long count, long bytes, long excess) {}
 
     TreeScans(ZnodeMap znodes) {

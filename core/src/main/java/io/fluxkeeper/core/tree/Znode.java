@@ -38,7 +38,7 @@ public final class Znode {
     /** The length of the data, cached so that replacing the znode does not have to access the data array. */
     private final int dataLength;
 
-    /** Null means open to all. */
+    /** The znode's ACL; null if the znode is open to all clients. */
     private final @Nullable List<Acl> acl;
 
     // The zxids and the owner are primitives because every write reads them from the previous version, and each
@@ -47,8 +47,9 @@ public final class Znode {
     final long mzxid;
     final long pzxid;
     /**
-     * The id of the owning session if positive, or 0 for a persistent znode. A negative value is either
-     * {@link #CONTAINER} for a container, or minus the TTL in milliseconds for a TTL znode.
+     * Encodes the znode's kind. A positive value is the id of the session that owns an ephemeral znode. 0 marks a
+     * persistent znode, and {@link #CONTAINER} marks a container. Any other negative value is a TTL in milliseconds,
+     * negated.
      */
     final long ephemeralOwner;
 
@@ -191,7 +192,7 @@ public final class Znode {
         return withChildren(zxid, creates + 1, numChildren + 1);
     }
 
-    /** Returns a copy with one child fewer. The count of creates does not change. */
+    /** Returns a copy with one child fewer. The number of children ever created does not change. */
     public Znode withChildDeleted(Zxid zxid) {
         return withChildren(zxid, creates, numChildren - 1);
     }
@@ -250,7 +251,7 @@ public final class Znode {
         return dataLength;
     }
 
-    /** Null means open to all. */
+    /** Returns the znode's ACL; null if the znode is open to all clients. */
     public @Nullable List<Acl> acl() {
         return acl;
     }
@@ -290,7 +291,7 @@ public final class Znode {
         return ephemeralOwner >= 0 || isContainer() || numChildren != 0 ? null : mtime - ephemeralOwner;
     }
 
-    /** Null if the znode has no TTL. */
+    /** Returns the TTL in milliseconds; null if the znode has no TTL. */
     public @Nullable Long ttlMillis() {
         return ephemeralOwner >= 0 || isContainer() ? null : -ephemeralOwner;
     }

@@ -11,7 +11,7 @@ final class ZnodeEntry {
 
     Znode znode;
 
-    /** The hash that the tree's sink has computed; 0 until the znode has been reported to the sink. */
+    /** The znode's row hash, as computed by {@link ZnodeTree.Sink}; 0 until the znode has been reported to the sink. */
     long hash;
 
     /** The ACL's id in {@link SharedAcls}. */
@@ -37,7 +37,7 @@ final class ZnodeEntry {
     /** Maintained by {@link EntryCache}: whether this entry was used recently. */
     boolean used;
 
-    /** The bytes charged to the cache; 0 while the entry is not in the eviction queue. */
+    /** The bytes that this entry counts against the cache's budget; 0 while the entry is not in the eviction queue. */
     long weight;
 
     ZnodeEntry(String path, Znode znode, long hash, int aclId, int ephemeralChildren) {

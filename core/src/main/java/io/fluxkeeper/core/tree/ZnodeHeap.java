@@ -20,8 +20,8 @@ final class ZnodeHeap {
     private static final int KEY_BYTES = 24;
 
     /**
-     * The heap cost of a blob: its reference, its index entry, and the copies of the reference that scrubbing,
-     * compaction and a snapshot hold.
+     * The heap cost of a blob: its {@code BlobRef} and its index entry, plus the extra references held during
+     * scrubbing, compaction and snapshots.
      */
     private static final int BLOB_REF_BYTES = 180;
 
@@ -43,8 +43,10 @@ final class ZnodeHeap {
     /**
      * How many copies of an ephemeral znode's delete record are in memory when its session ends. The record holds the
      * znode's path, its ACL and its parent's ACL. One transaction deletes all of the session's ephemeral znodes, so all
-     * these records exist at once. For records of ordinary size, {@code ephemeralsMax} bounds their total. If a record
-     * will be larger, its extra bytes are added to the heap estimate in advance, for as long as the znode exists.
+     * these records exist at once.
+     *
+     * <p>{@code ephemeralsMax} is enough to bound the memory of ordinary records. For an unusually large record, the
+     * extra bytes are included in the znode's heap estimate for as long as the znode exists.
      */
     private static final int DELETION_COPIES = 3;
 
@@ -108,8 +110,8 @@ final class ZnodeHeap {
     }
 
     /**
-     * Estimates a znode's overhead: the heap that unshared copies of its path and ACL take. For example, a change that
-     * is being sent to a watcher holds such copies.
+     * Estimates a znode's overhead, which is the heap needed for separate copies of its path and ACL. Such copies are
+     * made, for example, when a change is sent to a watcher.
      */
     static long overhead(String path, @Nullable List<Acl> acl, boolean ephemeral, long ephemeralChildren) {
         int pathBytes = BinaryWriter.utf8Length(path);
@@ -121,8 +123,8 @@ final class ZnodeHeap {
     }
 
     /**
-     * The heap that each ephemeral child adds to this parent's overhead; 0 if the parent is ephemeral. An ephemeral
-     * parent occurs only briefly, while a transaction that replaces the parent is being installed.
+     * The heap that each ephemeral child adds to this parent's overhead. Returns 0 if the parent is itself ephemeral.
+     * That is a transient state, seen only while installing a transaction that replaces the parent.
      */
     static long perEphemeralChild(Znode parent) {
         return parent.isEphemeral() ? 0 : perEphemeralChild(parent.acl());

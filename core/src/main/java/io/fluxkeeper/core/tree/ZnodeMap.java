@@ -55,7 +55,10 @@ final class ZnodeMap {
         return acls;
     }
 
-    /** Returns the pages. Their keys are always current, but call {@link #writeBackAll} before reading their values. */
+    /**
+     * Returns the pages that hold the packed znodes. Their keys are always current. Their values may be stale, so call
+     * {@link #writeBackAll} before reading a value.
+     */
     Pages pages() {
         return pages;
     }
@@ -182,12 +185,14 @@ final class ZnodeMap {
         int large = 0;
         for (ZnodeEntry entry : all.values()) {
             Invariant.check(
-                    Objects.equals(acls.get(entry.aclId), entry.znode.acl()), "%s has a wrong ACL id", entry.path);
+                    Objects.equals(acls.get(entry.aclId), entry.znode.acl()),
+                    "the ACL id of %s does not match its ACL",
+                    entry.path);
             inUse.acquire(entry.znode.acl());
             large += ZnodeRecord.isLarge(entry.znode) ? 1 : 0;
         }
-        Invariant.check(inUse.heapBytes() == acls.heapBytes(), "an unused ACL was not released");
-        Invariant.check(large == largeValues.size(), "an unused large value was not released");
+        Invariant.check(inUse.heapBytes() == acls.heapBytes(), "an ACL is still stored although no znode uses it");
+        Invariant.check(large == largeValues.size(), "a large value is still stored although no znode uses it");
     }
 
     private void writeBack(ZnodeEntry entry) {

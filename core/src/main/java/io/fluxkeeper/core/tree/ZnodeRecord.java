@@ -14,15 +14,15 @@ import java.util.Objects;
  * relative to the czxid, and the mtime relative to the ctime.
  */
 final class ZnodeRecord {
-    /** The data follows in the record. */
+    /** Marks a record that holds the znode's data inline. */
     private static final int INLINE = 0;
 
     private static final int NULL_DATA = 1;
 
-    /** A {@link BlobRef} follows in the record. */
+    /** Marks a record that holds a {@link BlobRef} instead of the data. */
     private static final int BLOB = 2;
 
-    /** The data is too large for a page and is kept in {@link #largeValues}. */
+    /** Marks a record whose data is too large for a page and is kept in {@link #largeValues}. */
     private static final int LARGE = 3;
 
     private static final int KIND_BITS = 2;

@@ -48,10 +48,10 @@ public final class ZnodeTree {
     /** The number of znodes with an ACL. While it is 0, permission checks can be skipped. */
     private int restricted;
 
-    /** The sum of {@link ZnodeEntry#ownBytes}. */
+    /** The sum of {@link ZnodeEntry#ownBytes} over all znodes. */
     private long ownBytes;
 
-    /** The sum of {@link ZnodeHeap#rowBytes}. */
+    /** The sum of {@link ZnodeHeap#rowBytes} over all znodes. */
     private long rowBytes;
 
     private final DirtyRows dirty = new DirtyRows();
@@ -99,8 +99,9 @@ public final class ZnodeTree {
     }
 
     /**
-     * Returns a tree with only the built-in znodes. As in ZooKeeper, they count as children but not as creates, so the
-     * root's {@code cversion} starts at -1 and its first sequential child gets number 0.
+     * Returns a tree with only the built-in znodes. As in ZooKeeper, they count towards the parent's number of
+     * children, but not towards its counter of created children. So the root's {@code cversion} starts at -1 and its
+     * first sequential child gets number 0.
      */
     public static ZnodeTree withBuiltIns() {
         return withBuiltIns(MemoryBudgets.ofThisJvm()::treeCache);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The replica's cache of blobs, and the disk reads that it has requested from the host. Reads are numbered and complete
- * in order. Not thread-safe.
+ * Caches blobs for the replica, and tracks the disk reads requested through {@link Host}. Reads are numbered and
+ * complete in order. Not thread-safe.
  */
 public final class BlobCache {
     /**
@@ -22,7 +22,7 @@ public final class BlobCache {
     @FunctionalInterface
     public interface Host {
         /**
-         * Starts an asynchronous read of the blob into the array. The host calls {@link BlobCache#filled} when the read
+         * Starts an asynchronous read of the blob into the array. {@link BlobCache#filled} must be called when the read
          * is complete.
          */
         void read(long number, BlobRef name, byte[] into);
@@ -141,8 +141,8 @@ public final class BlobCache {
         }
 
         /**
-         * Returns the number of the last disk read that the caller must wait for, or 0 if all requested blobs were
-         * cached. The result covers only the blobs requested from this source since the previous call.
+         * Returns the sequence number of the last disk read that the caller must wait for, or 0 if all requested blobs
+         * were cached. The result covers only the blobs requested from this source since the previous call.
          */
         public long takeAwaited() {
             long number = awaited;

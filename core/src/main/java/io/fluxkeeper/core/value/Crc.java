@@ -13,8 +13,8 @@ public final class Crc {
     static final Crc IEEE = new Crc(0xedb88320);
 
     /**
-     * A CRC is derived from known CRCs only if that avoids reading at least this many bytes. The derivation itself
-     * costs about as much as reading a few kilobytes.
+     * The minimum saving, in bytes not read, at which deriving a CRC from known CRCs is worthwhile. The derivation
+     * itself costs about as much as reading a few kilobytes.
      */
     public static final int DERIVED_BYTES_MIN = 16 << 10;
 
@@ -25,7 +25,10 @@ public final class Crc {
     /** At index {@code i}, the factor that shifts a CRC past {@code 2^i} bytes. */
     private final int[] forward;
 
-    /** At index {@code i}, the multiplicative inverse of {@code forward[i]}, which undoes that shift. */
+    /**
+     * At index {@code i}, the factor that undoes shifting a CRC past {@code 2^i} bytes. It is the multiplicative
+     * inverse of {@code forward[i]}.
+     */
     private final int[] backward;
 
     private Crc(int polynomial) {

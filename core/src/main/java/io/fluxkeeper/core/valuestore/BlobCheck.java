@@ -47,7 +47,7 @@ public final class BlobCheck {
         return unreadable.isEmpty();
     }
 
-    /** Describes the damage, as a clause without a full stop. */
+    /** Returns an error message about the unreadable blobs, without a trailing period. */
     public String describe() {
         return "Data files are damaged or incomplete: cannot read " + ZnodeDataSource.describe(tree, unreadable);
     }

@@ -78,8 +78,9 @@ final class BlobCompaction implements Closeable {
         uses.forEach(use -> toDelete.add(use.file()));
         chosen = uses.iterator();
         if (!uses.isEmpty() && store.meta().equals(marked)) {
-            // If the latest checkpoint is damaged, startup falls back to the previous one. Commit again, so that this
-            // fallback is the marked checkpoint and not an older one whose blobs may be deleted.
+            // If the latest checkpoint is damaged, startup falls back to the previous one. Commit again, so that the
+            // fallback is the checkpoint that this round scanned. An older checkpoint could reference blobs that this
+            // round deletes.
             commit.run();
         }
     }

@@ -80,13 +80,14 @@ final class BlobMarker implements Closeable {
         return true;
     }
 
-    /** The marked blobs, sorted. Call only after the last step. */
+    /** Returns the referenced blobs that the scan found, sorted. Call only after {@link #step} has returned false. */
     List<BlobRef> needed() {
         return blobRefs.sortedSoFar();
     }
 
     /**
-     * Whether the current state references the blob. False if only a state file kept for the operator references it.
+     * Whether the current state references the blob. False if the only reference is in an old state file that was kept
+     * for the operator to inspect.
      */
     boolean isInUse(BlobRef name) {
         return Collections.binarySearch(Objects.requireNonNull(inUse), name) >= 0;

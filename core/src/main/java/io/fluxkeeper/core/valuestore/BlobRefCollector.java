@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the blob references in rows. */
+/** Collects the blob references found in the rows of a stored state. */
 public final class BlobRefCollector implements StateVisitor {
     private final List<BlobRef> refs = new ArrayList<>();
     private long rowBytes;

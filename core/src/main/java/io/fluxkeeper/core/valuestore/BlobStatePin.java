@@ -16,8 +16,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pinned checkpoint that includes its blobs. A reader gets the rows first, and then the blobs that those rows
- * reference. Compaction does not delete these blobs while the pin is open.
+ * A checkpoint that is held open for reading, together with its blobs. A reader gets the rows first, and then the blobs
+ * that those rows reference. Compaction does not delete these blobs while the checkpoint is held open.
  */
 final class BlobStatePin implements StateStore.Pin {
     private final StateStore.Pin rows;
@@ -49,7 +49,7 @@ final class BlobStatePin implements StateStore.Pin {
         rows.close();
     }
 
-    /** Releases the hold on the blobs. */
+    /** Stops protecting this checkpoint's blobs from deletion by compaction. */
     void release() {
         values.holds().release(hold);
         released = true;
@@ -64,7 +64,10 @@ final class BlobStatePin implements StateStore.Pin {
         private final Iterator<StateChunk> ofRows;
         private final BlobRefCollector named = new BlobRefCollector();
 
-        /** The blobs still to be read; null until all rows have been read. */
+        /**
+         * The blobs that remain to be read. Blobs follow the checkpoint's rows, so this is null until all rows have
+         * been read.
+         */
         private @Nullable Iterator<BlobRef> left;
 
         /**

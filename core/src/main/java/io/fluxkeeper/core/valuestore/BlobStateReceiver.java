@@ -20,7 +20,10 @@ final class BlobStateReceiver implements StateStores.StateReceiver {
     private final BlobWriter writer;
     private final BlobRefCollector blobRefs = new BlobRefCollector();
 
-    /** The blobs still expected; null while rows are arriving. */
+    /**
+     * The blobs that the snapshot has yet to deliver. Blobs follow the rows, so this is null while rows are still
+     * arriving.
+     */
     private @Nullable Iterator<BlobRef> expected;
 
     BlobStateReceiver(StateStores.StateReceiver rows, BlobWriter writer) {

@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The current state store together with its blobs. Decides when to run blob compaction. */
 final class BlobStateStore implements StateStore {
-    /** Compaction is due only after this many full files have been trimmed from the journal since the last round. */
+    /**
+     * The minimum amount of data, measured in full journal files, that must be trimmed from the journal between two
+     * compaction rounds.
+     */
     private static final int NEW_FILES_MIN = 4;
 
     /**
-     * Spaces out compaction rounds in proportion to their cost. If the last round scanned N bytes of rows, the next
-     * round waits until N times this many bytes have been trimmed from the journal. Scanning thus stays cheap compared
-     * with the writes.
+     * For each byte of rows that a compaction round scanned, this many bytes must be trimmed from the journal before
+     * the next round starts. This keeps the cost of scanning small compared with the cost of the writes.
      */
     private static final int NEW_BYTES_PER_ROW_BYTE = 8;
 

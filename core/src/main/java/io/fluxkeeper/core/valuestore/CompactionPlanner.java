@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * share of live data until the remaining wasted space is within the limit.
  */
 final class CompactionPlanner {
-    /** This many files' worth of wasted space is always tolerated, even if there is little live data. */
+    /** The wasted space tolerated even with no live blobs, as a multiple of the target file size. */
     private static final int SLACK_FILES = 8;
 
     /**
@@ -40,8 +40,8 @@ final class CompactionPlanner {
     private static final double SCARCE_FULL_MAX = 0.9375;
 
     /**
-     * The planner treats every file as at least the target file size divided by this number. A very small file thus
-     * appears mostly empty, so compaction merges it with others.
+     * A file smaller than 1/{@code SMALL_SHARE} of the target file size is counted as having that minimum size. A very
+     * small file thus appears mostly empty, so compaction merges it with others.
      */
     private static final int SMALL_SHARE = 16;
 

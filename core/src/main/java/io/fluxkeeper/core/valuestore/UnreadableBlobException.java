@@ -3,7 +3,9 @@ package io.fluxkeeper.core.valuestore;
 import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 
-/** Copying the state failed because a blob is damaged on this disk and has not been repaired yet. */
+/**
+ * Thrown when a snapshot cannot be read because a blob is damaged on this peer's disk and has not been repaired yet.
+ */
 public final class UnreadableBlobException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -44,7 +44,7 @@ final class AclHistory {
     private static final class PathEntry {
         final String path;
 
-        /** Distinct ACLs, the oldest first. */
+        /** The distinct ACLs that this path has had, oldest first. */
         final List<Use> uses = new ArrayList<>(2);
 
         ChangePosition completeFrom = ChangePosition.after(Zxid.ZERO);
@@ -115,7 +115,7 @@ final class AclHistory {
         }
     }
 
-    /** Adds the ACLs that the changed znode and its ancestors have had after the change. */
+    /** Adds to {@code into} the ACLs that the changed znode and its ancestors have had since the change. */
     void addLaterAcls(Change change, PathAcls into) {
         ChangePosition since = positionOf(change);
         if (completeFrom.compareTo(since) > 0) {

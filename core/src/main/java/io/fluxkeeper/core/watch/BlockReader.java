@@ -162,7 +162,7 @@ final class BlockReader {
         ZnodePath path = new ZnodePath(in.readString());
         Stat stat = type == ChangeType.DELETED ? null : StatCodec.read(in);
         if (BlobRef.readIfMarked(in) == null) {
-            in.skip(Math.max(0, in.readInt())); // -1 for null
+            in.skip(Math.max(0, in.readInt())); // the length is -1 if the data is null
         }
         List<Acl> acl = AclCodec.readAcl(in);
         return new Change(

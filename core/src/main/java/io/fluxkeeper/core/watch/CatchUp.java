@@ -32,9 +32,9 @@ final class CatchUp {
     /** The approximate size of an item without its path and data. */
     private static final int ITEM_BYTES = 160;
 
-    /** How a turn ended. */
+    /** The reason why a cursor's turn (one call to {@link CatchUp#run}) ended. */
     enum End {
-        /** The turn has used up its share of work. */
+        /** The cursor has reached the work limit for one turn and can continue in its next turn. */
         PAUSED,
         /** An item is ready, but the subscriber has no demand left. */
         AWAITS_DEMAND,
@@ -114,7 +114,7 @@ final class CatchUp {
         return visits;
     }
 
-    /** Produces items until the cursor is up to date, has to wait, or has used up its share of work. */
+    /** Produces items until the cursor is up to date, has to wait, or reaches the work limit for one turn. */
     End run() {
         if (!subscription.historyVerified) {
             End failure = verifyHistory();

@@ -36,7 +36,7 @@ public final class ChangeLog {
     private static final int BLOCK_BYTES_MAX = 32 << 10;
 
     /**
-     * A full log is divided into at least about this many blocks. A log with small limits thus gets smaller blocks, so
+     * The approximate minimum number of blocks in a full log. A log with small limits therefore uses smaller blocks, so
      * that evicting one block drops only a small part of the log.
      */
     private static final int BLOCKS_MIN = 16;
@@ -95,7 +95,7 @@ public final class ChangeLog {
      */
     private @Nullable Zxid mark;
 
-    /** The {@link HistoryHash} at {@link #mark}; null if this log does not contain that transaction. */
+    /** This log's {@link HistoryHash} at the zxid in {@link #mark}; null if this log does not contain that zxid. */
     private @Nullable Integer historyAtMark;
 
     /** Receives the changes to the log's rows. */
@@ -167,8 +167,8 @@ public final class ChangeLog {
      */
     public void append(Zxid zxid, @Nullable ChecksummedBytes entry, List<Change> changes, Hash hash, Sink sink) {
         Invariant.check(zxid.isAfter(last), "cannot append zxid %s: the change log is already at %s", zxid, last);
-        // All peers must store the same hash, so it may depend only on the newest block. Every peer has that block,
-        // whereas the older blocks may have been evicted.
+        // All peers must store the same hash, so compute the hash from the newest block only. Every peer has that
+        // block, whereas older blocks may have been evicted.
         int storedHistory = entry == null ? HistoryHash.UNKNOWN : HistoryHash.after(historyOfBlock, zxid, entry);
         ChangeBlock block = newest;
         if (block == null || block.isSealed()) {
@@ -183,7 +183,7 @@ public final class ChangeLog {
         }
         byte[] written = block.bytes();
         if (written == null) {
-            throw new IllegalStateException("the change log block being appended to is not in memory");
+            throw new IllegalStateException("cannot append to the change log: its newest block is not in memory");
         }
         long ofTransaction = hash.of(block.key(), written, from, block.length() - from);
         block.addHash(ofTransaction);
@@ -206,7 +206,7 @@ public final class ChangeLog {
             count -= evicted.count();
             bytes -= evicted.weight();
             if (inMemory.peekFirst() == evicted) {
-                evictFromMemory(inMemory.removeFirst()); // not recycled: the store may still be writing these bytes
+                evictFromMemory(inMemory.removeFirst()); // do not reuse the buffer: the store may still be writing it
             }
             sink.blockEvicted(evicted);
         }
@@ -222,8 +222,8 @@ public final class ChangeLog {
     }
 
     /**
-     * Evicts blocks from memory after they were written to the store early, ahead of their checkpoint. Only such blocks
-     * up to {@code zxid} are evicted, and only while more than {@code bytesKept} bytes are in memory.
+     * Frees the memory of blocks that were written to the store ahead of their checkpoint. Eviction stops after
+     * {@code zxid}, or as soon as at most {@code bytesKept} bytes remain in memory.
      */
     public void storedAhead(Zxid zxid, long bytesKept) {
         Iterator<ChangeBlock> oldest = inMemory.iterator();
@@ -365,8 +365,8 @@ public final class ChangeLog {
     }
 
     /**
-     * Updates the totals and seals a full block. The rule is deterministic, so all peers have the same block
-     * boundaries.
+     * Updates the log's totals, and seals the block if it is full. The test for a full block is deterministic, so all
+     * peers have the same block boundaries.
      */
     private void added(ChangeBlock block, int changes, long moreBytes) {
         last = block.last();
@@ -423,7 +423,7 @@ public final class ChangeLog {
             return Lineage.GOES_ON;
         }
         if (!isMarkedAt(other.last)) {
-            return Lineage.UNKNOWN; // the other log has advanced since it was marked
+            return Lineage.UNKNOWN; // mark() was not called with the other log's current last zxid
         }
         Integer here = historyAtMark;
         if (here == null) {
@@ -440,7 +440,7 @@ public final class ChangeLog {
         return !zxid.isAfter(oldest());
     }
 
-    /** Returns the paths changed by the last two blocks, stopping at the first block that is not in memory. */
+    /** Returns the changed paths recorded in the two newest blocks. The scan stops at a block that is not in memory. */
     public Set<String> recentPaths() {
         Set<String> paths = new TreeSet<>();
         Iterator<ChangeBlock> newestFirst = blocks.descendingMap().values().iterator();
@@ -470,7 +470,9 @@ public final class ChangeLog {
         return oldest().equals(Zxid.ZERO) ? HistoryHash.BEGINNING : HistoryHash.UNKNOWN;
     }
 
-    /** Returns the block with the last change at or before the position; null if it was evicted or never existed. */
+    /**
+     * Returns the block that holds the last change at or before the position; null if the log contains no such block.
+     */
     @Nullable ChangeBlock blockUpTo(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         return at == null ? null : at.getValue();

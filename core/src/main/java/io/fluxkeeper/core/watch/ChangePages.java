@@ -8,8 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads old change log blocks from the store. Only one page of consecutive blocks is cached, however many cursors are
- * behind. Once no cursor reads the page any more, the next page is loaded for the cursor that has waited longest.
+ * Loads old change log blocks from the store for cursors (subscriptions that are catching up). All cursors share one
+ * cached page of consecutive blocks. When no cursor is reading that page any more, it is replaced by the page that the
+ * longest-waiting cursor needs.
  */
 final class ChangePages {
     /** The approximate size of a page. Its last block may exceed the limit. */
@@ -52,7 +53,10 @@ final class ChangePages {
         return null;
     }
 
-    /** Records that the subscription no longer reads the current page or waits for another page. */
+    /**
+     * Removes the subscription from the readers of the cached page and from the queue of subscriptions waiting for a
+     * page.
+     */
     void leave(Subscription subscription) {
         subscription.wantedBlock = null;
         boolean used = readers.remove(subscription);

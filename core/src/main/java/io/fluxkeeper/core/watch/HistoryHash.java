@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryHash {
     /**
-     * The value for a hash that cannot be computed, because the transaction does not store it and the previous block
-     * was evicted.
+     * Stands for a history hash that cannot be computed. This happens if a transaction has no stored hash and the
+     * previous block has been evicted.
      */
     static final int UNKNOWN = 0;
 

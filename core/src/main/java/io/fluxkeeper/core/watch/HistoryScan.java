@@ -29,7 +29,9 @@ public final class HistoryScan {
     /** The approximate limit on the change log bytes scanned for one page. The last block may exceed the limit. */
     static final int SCANNED_BYTES_MAX = ChangePages.PAGE_BYTES;
 
-    /** An upper bound on the overhead per row that the store counts against the byte limit of a read. */
+    /**
+     * An upper bound on the store's overhead per row. The store counts this overhead against the byte limit of a read.
+     */
     private static final int ROW_OVERHEAD_BYTES = 128;
 
     /**

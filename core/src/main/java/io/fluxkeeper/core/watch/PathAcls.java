@@ -66,8 +66,8 @@ final class PathAcls {
     }
 
     /**
-     * Whether the past ACLs are fully known for the ancestor whose path has length {@code fromLength}, and for every
-     * znode below it on this path. False if the {@link AclHistory} may have evicted some of them.
+     * Whether all past ACLs are known for the znodes on this path, ignoring znodes whose paths are shorter than
+     * {@code fromLength}. False if the {@link AclHistory} may have evicted some of those ACLs.
      */
     boolean isComplete(int fromLength) {
         return unknown < fromLength;

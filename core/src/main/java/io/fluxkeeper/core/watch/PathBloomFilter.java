@@ -19,7 +19,7 @@ final class PathBloomFilter {
 
     private final long[] bits = new long[BITS / Long.SIZE];
 
-    /** The number of block bytes that the filter covers. */
+    /** How many bytes of the change log block have been added to this filter so far. */
     private int length;
 
     /** Adds the changes appended to the block since the last call. */

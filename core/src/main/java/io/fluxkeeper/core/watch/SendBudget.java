@@ -26,7 +26,7 @@ final class SendBudget {
      */
     private static final long PROOF_OF_READING_BYTES = 512 << 10;
 
-    /** The state of one connection. */
+    /** One connection's use of the send budget. */
     static final class Account {
         final long connection;
         private final Set<Subscription> blocked = new LinkedHashSet<>();
@@ -52,20 +52,23 @@ final class SendBudget {
     private final int stallTicks;
 
     /**
-     * The accounts that are using the shared budget. Every connection may have {@link ItemSize#ALLOWANCE_BYTES} unsent
-     * bytes for free; these accounts have more than that.
+     * The accounts of the connections that have more than {@link ItemSize#ALLOWANCE_BYTES} unsent bytes, and therefore
+     * use the shared budget.
      */
     private final Set<Account> holders = new LinkedHashSet<>();
 
     /**
-     * The queue of accounts that are waiting for budget and whose clients are known to be reading their events. It is
-     * served before {@link #waitingOthers}, so that stalled clients cannot delay responsive ones.
+     * The queue of connections that are waiting for send budget and whose clients are known to be reading their events.
+     * This queue is served before {@link #waitingOthers}, so that stalled clients cannot delay responsive ones.
      */
     private final Set<Account> waitingReaders = new LinkedHashSet<>();
 
     private final Set<Account> waitingOthers = new LinkedHashSet<>();
 
-    /** The account that {@link #resumeNext} chose. It bypasses the queues for one turn. */
+    /**
+     * The account of the connection that {@link #resumeNext} last resumed. Until {@link #endTurn}, that connection may
+     * reserve budget ahead of the waiting connections.
+     */
     private @Nullable Account resumed;
 
     private long used;
@@ -115,7 +118,7 @@ final class SendBudget {
                 && account.unsent + bytes > Math.max(ItemSize.ALLOWANCE_BYTES, FairShare.reserveEligibleMax(max));
     }
 
-    /** Undoes one reservation. */
+    /** Releases the bytes that {@link #tryReserve} reserved for one item. */
     void cancel(Subscription subscription, long bytes) {
         if (subscription.flowControlled) {
             subscription.bytesReserved -= bytes;
@@ -173,9 +176,9 @@ final class SendBudget {
     }
 
     /**
-     * Queues the account if it has blocked subscriptions, and dequeues it otherwise. An account at its per-connection
-     * limit is also dequeued: it can continue only when its own client reads, and must not delay the accounts behind
-     * it.
+     * Adds the connection's account to a wait queue if it has blocked subscriptions, and removes it otherwise. A
+     * connection that has reached the per-connection limit is also removed. It can continue only when its own client
+     * reads, so it must not delay the other connections.
      */
     private void updateQueue(Account account) {
         if (account.blocked.isEmpty() || account.unsent >= CONNECTION_BYTES_MAX) {
@@ -194,7 +197,7 @@ final class SendBudget {
         return queue.isEmpty() ? null : queue.iterator().next();
     }
 
-    /** Whether {@link #resumeNext} has something to do. */
+    /** Whether {@link #resumeNext} can unblock a waiting subscription now. */
     boolean canResume() {
         Account first = firstWaiting();
         return first != null
@@ -222,7 +225,10 @@ final class SendBudget {
         resumed = null;
     }
 
-    /** Releases the account of a closed connection. Its subscriptions must already be unblocked. */
+    /**
+     * Releases the send budget held by a closed connection. The caller must first unblock that connection's
+     * subscriptions.
+     */
     void close(Account account) {
         add(account, -account.unsent);
     }

@@ -20,7 +20,7 @@ final class Subscription {
     /** The client's authenticated identities at the time it subscribed. */
     final List<Identity> identities;
 
-    /** The ACL filter under the current enforcement setting. */
+    /** Checks the client's read access. The filter is replaced when ACL enforcement is turned on or off. */
     AclFilter aclFilter;
 
     /**
@@ -35,12 +35,12 @@ final class Subscription {
     /** Whether the client's position has been verified to belong to this ensemble's history. */
     boolean historyVerified;
 
-    /** Whether this stream resumes an earlier one instead of starting now. */
+    /** Whether the client gave a position to resume from. If not, the stream starts at the last applied transaction. */
     final boolean resumed;
 
     /**
-     * Whether the client accepts a reset to the current state at any time. If false, a history mismatch on a resumed
-     * stream ends the stream with an error instead of resetting it.
+     * Whether the client accepts a reset to the current state at any time. If false, and the client resumes from a
+     * position in a different history, the stream ends with an error.
      */
     final boolean showsState;
 
@@ -72,10 +72,12 @@ final class Subscription {
      */
     boolean sendingState;
 
-    /** The path of the last znode sent as part of the state; null if none has been sent yet. */
+    /**
+     * The path of the last znode that the stream sent while sending the current state; null if none has been sent yet.
+     */
     @Nullable String shown;
 
-    /** The bytes charged to the watch budget for {@link #shown}. */
+    /** The bytes charged to the watch memory budget for storing the path in {@link #shown}. */
     long shownBytesCharged;
 
     /**
@@ -84,13 +86,13 @@ final class Subscription {
      */
     boolean flowControlled;
 
-    /** Whether the subscription is blocked in the {@link SendBudget}. */
+    /** Whether the subscription is waiting for room in the {@link SendBudget}. */
     boolean awaitsBudget;
 
     /** The size of the last item that did not fit into the {@link SendBudget}. */
     long bytesWanted;
 
-    /** The budget reserved for items that have not been emitted yet. */
+    /** The bytes of send budget reserved for items that have not been emitted yet. */
     long bytesReserved;
 
     /** Whether the subscription cannot progress until the subscriber requests more items. */
@@ -146,7 +148,7 @@ final class Subscription {
         this.lastSent = position.zxid();
     }
 
-    /** Returns the zxid that this peer must have applied before it may send its state to this client. */
+    /** Returns the zxid that this peer must apply before the stream may send the current state to the client. */
     Zxid stateNeeded() {
         return Zxid.max(notBefore, position.zxid());
     }
@@ -164,8 +166,8 @@ final class Subscription {
     }
 
     /**
-     * Hides the change if the watch did not ask for its event type. No type is filtered out while the stream is sending
-     * the current state.
+     * Returns {@code HIDDEN} if the watch did not ask for the change's event type; otherwise returns the argument. No
+     * event type is filtered out while the stream is sending the current state.
      */
     Visibility filtered(Visibility visibility) {
         EventType event = visibility.event();

@@ -56,8 +56,9 @@ enum Visibility {
         }
         int denied = acls.firstDenied(top, aclFilter::allows);
         if (denied < path.length()) {
-            // An ancestor is unreadable, so the event must not be sent. If the parent became unreadable only after this
-            // delete, the client may still have the deleted znode cached. A reset clears that cache entry.
+            // An ancestor is unreadable, so the event must not be sent. If the change is a delete and the unreadable
+            // ancestor is the parent, the client may have cached the znode before it lost access. Reset the stream in
+            // that case, so that the client drops the deleted znode.
             return childDeleted && denied == Math.max(1, path.lastIndexOf('/')) ? RESET : HIDDEN;
         }
         Visibility own = of(aclFilter.of(change));

@@ -16,7 +16,7 @@ final class WatchConnection {
      */
     boolean congested;
 
-    /** The cursors to wake when the congestion ends. */
+    /** The subscriptions to wake when this connection is no longer congested. */
     final Set<Subscription> parked = new LinkedHashSet<>();
 
     final SendBudget.Account unsent;

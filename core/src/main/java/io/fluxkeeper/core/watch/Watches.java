@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  * position of its last item.
  */
 public final class Watches {
-    /** The maximum number of bookmarks per connection in one bookmark interval. */
+    /**
+     * The maximum number of bookmarks (items that only report a stream's position) sent to one connection per bookmark
+     * interval.
+     */
     private static final int BOOKMARKS_MAX = 1_000;
 
     /**
@@ -64,7 +67,7 @@ public final class Watches {
     /** The cursors that are ready to read, in FIFO order. */
     private final LinkedHashSet<Subscription> catchingUp = new LinkedHashSet<>();
 
-    /** The subscriptions whose client is ahead of this peer, by the zxid that they wait for. */
+    /** The subscriptions whose clients have seen a zxid that this peer has not applied yet, keyed by that zxid. */
     private final TreeMap<Zxid, Set<Subscription>> aheadOfState = new TreeMap<>();
 
     /**
@@ -197,8 +200,8 @@ public final class Watches {
     }
 
     /**
-     * Turns ACL enforcement on or off. If this may change which znodes a client can see, its observe streams are reset
-     * and send the current state again.
+     * Turns ACL enforcement on or off. If this may change which znodes a client can see, that client's observe streams
+     * are reset and send the current state again.
      */
     public void enforcesAcls(boolean enforced) {
         if (aclsEnforced == enforced) {
@@ -235,7 +238,7 @@ public final class Watches {
     public void demand(long id, long items) {
         Subscription subscription = byId.get(id);
         if (subscription == null || items <= 0) {
-            return; // cancelled or ended while the demand was in flight
+            return; // the subscription ended before this request for more items arrived
         }
         long sum = subscription.demand + items;
         subscription.demand = sum < 0 ? Long.MAX_VALUE : sum;
@@ -356,7 +359,9 @@ public final class Watches {
         pages.onPageLoaded(rows, log).forEach(this::wakeReader);
     }
 
-    /** Called when the subscription's items that were waiting for blobs have been sent. */
+    /**
+     * Resumes a subscription that was paused while its items waited for blobs. Called once those items have been sent.
+     */
     public void blobsSent(long id) {
         Subscription subscription = byId.get(id);
         if (subscription != null) {
@@ -371,7 +376,7 @@ public final class Watches {
         for (SendBudget.Account account : sendBudget.tick(tick)) {
             output.closeConnection(
                     account.connection,
-                    "The client is not reading its watch events, which hold memory that other clients need");
+                    "The client is not reading its watch events. The unsent events use memory that other clients need");
         }
         List<Subscription> stalled = new ArrayList<>();
         for (Subscription subscription : buckets.get((int) (tick % bounds.bookmarkTicks()))) {
@@ -416,8 +421,8 @@ public final class Watches {
             if (position.history() == null || position.zxid().isAfter(zxid)) {
                 onHistoryMismatch(subscription);
             } else {
-                // Only the request's atLeast zxid is beyond the commit point. The resume position may still belong to
-                // this history, so drop atLeast and let the cursor verify the position.
+                // The client's minimum zxid (atLeast) is beyond the commit point, but its resume position is not. That
+                // position may still belong to this history, so ignore atLeast and let the cursor verify the position.
                 stopAwaitingState(subscription);
                 subscription.notBefore = Zxid.ZERO;
                 wake(subscription);
@@ -441,7 +446,8 @@ public final class Watches {
                             ErrorCode.OTHER_HISTORY,
                             subscription.interest.path().value(),
                             "The client has seen a different history up to " + subscription.position.zxid()
-                                    + ": this ensemble was recreated, restored from a backup or recovered with data loss, and is at "
+                                    + ": this ensemble was recreated, restored from a backup or recovered with data"
+                                    + " loss. Its latest zxid on this peer is "
                                     + applied + ". Read the current state and watch from there"));
             return;
         }
@@ -629,8 +635,9 @@ public final class Watches {
     }
 
     /**
-     * Turns a live subscription into a cursor at the given position, or at its own position if that is later. The
-     * caller must also remove the subscription from the index of live subscriptions.
+     * Turns a live subscription into a cursor, which reads from the change log. The cursor starts at the later of
+     * {@code at} and the subscription's current position. The caller must also remove the subscription from the index
+     * of live subscriptions.
      */
     private static void becomeCursor(Subscription subscription, ChangePosition at) {
         subscription.live = false;
@@ -640,12 +647,12 @@ public final class Watches {
     private void sendLive(Subscription subscription, List<Change> wanted, SharedItems shared) {
         List<WatchItem> items = new ArrayList<>(wanted.size());
         for (int i = 0; i < wanted.size(); i++) {
-            // If the subscription became a cursor partway through this transaction, the cursor will send the
-            // transaction's remaining changes, so none of these items is the last.
+            // The subscription may have stopped being live partway through this transaction. It then reads the
+            // remaining changes from the change log later, so none of these items may be flagged as the last.
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
             EventType seenAs = Objects.requireNonNull(
-                    subscription.aclFilter.of(change), "a change selected for sending must be visible");
+                    subscription.aclFilter.of(change), "a change to be sent must be visible to the subscriber");
             items.add(shared.of(change, seenAs, last, subscription.withStat, subscription.withData));
         }
         send(subscription, items);
@@ -656,7 +663,7 @@ public final class Watches {
         if (!subscription.mayRead()) {
             pages.leave(subscription);
             parkIfCongested(subscription);
-            return 1; // its connection has become congested
+            return 1; // the subscription's connection has become congested
         }
         CatchUp turn = new CatchUp(log, tree, pages, sendBudget, subscription, applied, visitsMax);
         CatchUp.End end = turn.run();
@@ -682,8 +689,8 @@ public final class Watches {
     }
 
     /**
-     * Charges the watch memory budget for the remembered path of the last znode sent, which may be much longer than the
-     * watched path. Returns false if the budget is exhausted.
+     * Charges the watch memory budget for storing the path of the last znode that the subscription sent. That path may
+     * be much longer than the watched path. Returns false if the budget is exhausted.
      */
     private static boolean chargeShown(Subscription subscription) {
         String shown = subscription.shown;

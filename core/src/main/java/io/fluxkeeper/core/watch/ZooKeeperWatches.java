@@ -239,7 +239,7 @@ public final class ZooKeeperWatches {
                             new WatchedEvent(WatchedEvent.Kind.CREATED, path, zxid),
                             change.acl());
                 case ACL_CHANGED -> {
-                    continue; // no event in ZooKeeper
+                    continue; // ZooKeeper sends no watch event for an ACL change
                 }
                 case DATA_CHANGED -> {
                     fire(

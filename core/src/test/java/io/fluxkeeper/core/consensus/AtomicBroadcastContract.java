@@ -1172,7 +1172,7 @@ public abstract class AtomicBroadcastContract {
 
         assertThat(cluster.host(1).traced(Effect.Disconnect.class))
                 .anySatisfy(effect -> assertThat(effect.reason())
-                        .isEqualTo("peer 2 belongs to ensemble 16, but this peer belongs to b"));
+                        .isEqualTo("peer 2 belongs to ensemble 16, but this peer belongs to ensemble b"));
         assertThat(cluster.hosts()).noneMatch(BroadcastHost::isServing);
     }
 }

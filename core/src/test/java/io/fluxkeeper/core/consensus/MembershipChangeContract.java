@@ -297,7 +297,7 @@ public abstract class MembershipChangeContract {
             cluster.ticks(10);
             assertThat(served(cluster, 2) || served(cluster, 3)).isFalse();
         }
-        assertThat(cluster.host(2).status().note()).contains("runs already", "stop one of them");
+        assertThat(cluster.host(2).status().note()).contains("runs already", "stop one of the two processes");
 
         cluster.runUntil("they serve when the others are gone", () -> served(cluster, 2, 3));
         cluster.ticks(500);

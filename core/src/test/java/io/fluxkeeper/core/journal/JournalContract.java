@@ -287,7 +287,7 @@ interface JournalContract {
                     ReplicatedEntry.after(Zxid.of(1, 4), 17, Zxid.of(1, 5), TestJournal.payload("stray"));
             assertThatThrownBy(() -> journal.append(List.of(new DurableRecord.Append(stray))))
                     .isInstanceOf(Invariant.Broken.class)
-                    .hasMessage("gap in the journal: entry 1:5 (after 1:4) comes after 1:3");
+                    .hasMessage("gap in the journal: entry 1:5 (predecessor 1:4) cannot be appended after 1:3");
         }
         assertThat(TestJournal.read(files).entries()).hasSize(3);
     }

@@ -120,7 +120,7 @@ class JournalFaultTest {
                     .as("a promise behind the damage")
                     .isEqualTo(6);
             assertThat(journal.found.note())
-                    .isEqualTo("Batch 5 of the journal cannot be read, and batches up to 13 were acknowledged:"
+                    .isEqualTo("Batch 5 of the journal cannot be read, although batches up to 13 were acknowledged:"
                             + " this peer does not vote until it has recovered its data from the others.");
         }
         JournalRecovery again = TestJournal.read(files);
@@ -157,7 +157,7 @@ class JournalFaultTest {
         damageSlot(1);
         JournalRecovery found = TestJournal.read(files);
         assertThat(found.membership()).isEqualTo(Membership.LEARNER);
-        assertThat(found.note()).startsWith("Batch 5 of the journal cannot be read, and batches up to 12");
+        assertThat(found.note()).startsWith("Batch 5 of the journal cannot be read, although batches up to 12");
     }
 
     @Test
@@ -178,7 +178,7 @@ class JournalFaultTest {
         writeAndDamageTheThirdEntry();
         assertThatThrownBy(() -> JournalRecovery.read(files, SELF, true, false))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("Batch 5 of the journal cannot be read, and batches up to 13 were acknowledged"
+                .hasMessage("Batch 5 of the journal cannot be read, although batches up to 13 were acknowledged"
                         + " (data directory memory): restore a backup, or start once with --accept-loss"
                         + " to continue with the remaining data.");
     }
@@ -271,7 +271,7 @@ class JournalFaultTest {
         JournalRecovery found = TestJournal.read(files);
         assertThat(found.membership()).isEqualTo(Membership.LEARNER);
         assertThat(found.note())
-                .isEqualTo("Both slots of journal.state are damaged, so the journal's length is unknown:"
+                .isEqualTo("Both records in journal.state are damaged, so the journal's length is unknown:"
                         + " this peer does not vote until it has recovered its data from the others.");
     }
 
@@ -307,7 +307,7 @@ class JournalFaultTest {
         assertThatThrownBy(() -> TestJournal.read(other))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining(
-                        "lacks the journal (journal-*): if it is in a separate directory, set journal.directory."
+                        "lacks the journal (journal-*): if the journal is stored elsewhere, set journal.directory."
                                 + " If it is really lost, restore it");
     }
 
@@ -340,7 +340,7 @@ class JournalFaultTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage(
                         "The data directory memory holds a journal of ensemble 77 and a journal.state of ensemble 78:"
-                                + " restore the files that belong together.");
+                                + " restore the original files, so that both belong to the same ensemble.");
     }
 
     @Test

@@ -103,7 +103,7 @@ class ChangeSettingsTest {
         assertRefused(
                 "missing",
                 change("semanticsVersion", NEWEST),
-                "peer 3 is not connected to the leader, peer 1, and every peer must first confirm that it supports semantics"
+                "peer 3 is not connected to the leader, peer 1. All peers must be connected to confirm that they support semantics"
                         + " version " + NEWEST);
 
         peer.consensus(new Input.LinkUp(THIRD, LINK + 2, NEWEST));

@@ -201,7 +201,7 @@ class ReplicaTest {
         SessionId session = open();
         input(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
         String full =
-                "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
+                "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free up disk"
                         + " space, and try again";
 
         assertRefused(ask(create("/a", null)), ErrorCode.DISK_FULL, full);
@@ -243,7 +243,7 @@ class ReplicaTest {
                         4,
                         ErrorCode.DISK_FULL,
                         0,
-                        "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
+                        "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free up disk"
                                 + " space, and try again"));
     }
 

@@ -65,7 +65,7 @@ class AcceptLossTest {
             assertThat(peer.log().membership()).isEqualTo(Membership.FOUNDED);
             assertThat(peer.log().note())
                     .contains("acknowledged writes may be lost")
-                    .endsWith("Resuming from the state file " + STATE + ", at " + applied + ".");
+                    .endsWith("Resuming from the state file " + STATE + " at zxid " + applied + ".");
             assertThat(peer.log().base()).isEqualTo(applied);
             assertThat(peer.log().last()).isEqualTo(applied);
             assertThat(peer.recovered.state().sessions()).hasSize(sessions);

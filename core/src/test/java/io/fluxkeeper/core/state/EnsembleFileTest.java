@@ -80,7 +80,7 @@ class EnsembleFileTest {
                 .hasMessage(
                         "The data directory memory belongs to an ensemble of the peers 1, 2, 3, but this peer is configured"
                                 + " with peer 1 alone, which cannot form a majority. Keep the directory and list all members in"
-                                + " --ensemble. If the others are permanently lost, start once with --accept-loss.");
+                                + " --ensemble. If the other members are permanently lost, start once with --accept-loss.");
         start(false, 1, 2).close();
         start(true, 1).close();
     }

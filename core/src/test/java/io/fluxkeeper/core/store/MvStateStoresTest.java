@@ -153,8 +153,8 @@ class MvStateStoresTest implements StateStoreContract {
 
         assertThatThrownBy(() -> stores().open(file))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The state file " + file + " has format " + format + "; this version reads 2 to 7: start "
-                        + version + " version.");
+                .hasMessage("The state file " + file + " has format " + format
+                        + "; this version reads formats 2 to 7: start " + version + " version.");
     }
 
     @Test

@@ -85,7 +85,8 @@ class HistoryHashTest {
         assertThat(after.ended.get(1L).message())
                 .isEqualTo(
                         "The client has seen a different history up to 1:3: this ensemble was recreated, restored from a backup"
-                                + " or recovered with data loss, and is at 1:2. Read the current state and watch from there");
+                                + " or recovered with data loss. Its latest zxid on this peer is 1:2."
+                                + " Read the current state and watch from there");
         assertThat(after.items(1)).isEmpty();
     }
 

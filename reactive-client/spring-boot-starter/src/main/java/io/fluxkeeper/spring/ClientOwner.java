@@ -57,8 +57,9 @@ final class ClientOwner implements ApplicationListener<ContextClosedEvent>, Disp
     @Override
     public void destroy() {
         Mono<Void> unconfirmed = Mono.fromRunnable(() ->
-                LOG.warn("Fluxkeeper did not confirm the session close; the session will expire after its timeout."
-                        + " Either no peer is reachable, or work under a lock outlasted fluxkeeper.shutdown-timeout"));
+                LOG.warn("Fluxkeeper did not confirm that the session is closed; the session will expire after its"
+                        + " timeout. Either no peer is reachable, or a task that holds a lock did not finish within"
+                        + " fluxkeeper.shutdown-timeout"));
         client.close().timeout(shutdownTimeout, unconfirmed).block();
     }
 }

@@ -9,8 +9,8 @@ import java.util.Random;
 /**
  * The addresses to try. The configured addresses are shuffled once per client, to spread clients over the peers, and
  * then used round-robin. Addresses discovered from the ensemble are tried only after all configured ones have failed,
- * because the application may have to reach the peers through other addresses than they advertise. Confined to the
- * client's event loop.
+ * because the application may be unable to reach the addresses that the peers advertise. Confined to the client's event
+ * loop.
  */
 public final class Addresses {
     private final List<Address> order;

@@ -20,7 +20,7 @@ public final class Backoff {
         this.nextNanos = shortestNanos;
     }
 
-    /** Returns the next delay and doubles the one after it. */
+    /** Returns the delay before the next retry, and doubles the base delay for the following call. */
     public Duration next() {
         long whole = nextNanos;
         nextNanos = Math.min(longestNanos, whole * 2);

@@ -62,8 +62,8 @@ public final class ClientLoop implements Executor {
     }
 
     /**
-     * Picks another loop with the same clock, for work that must not queue behind this client's calls. If the caller
-     * runs on an event loop thread, Reactor Netty always picks the caller's loop, so the result may use this same loop.
+     * Picks another loop with the same clock, for work that must not queue behind this client's calls. A different
+     * thread is not guaranteed: when called on an event loop thread, Reactor Netty always picks that thread.
      */
     public ClientLoop another() {
         EventLoop next = group.next();
@@ -76,8 +76,8 @@ public final class ClientLoop implements Executor {
     }
 
     /**
-     * Registers a listener, called on this loop, for linkage errors caused by incompatible libraries. Retrying cannot
-     * help, and without the listener the error would only be logged while callers wait for their timeouts.
+     * Registers a listener for linkage errors, which incompatible libraries cause and retries cannot fix. The listener
+     * runs on this loop. Without a listener, the error would only be logged while callers wait for their timeouts.
      */
     public void onLinkageError(Consumer<LinkageError> owner) {
         linkageListeners.add(owner);

@@ -134,8 +134,8 @@ public final class Connector {
         @Override
         public void onInvalidFrame(DecoderException why) {
             loop.execute(() -> {
-                // Close the link too. The attempt succeeds as soon as any bytes arrive, even invalid ones, so the link
-                // may already be in use.
+                // Failing the connection attempt is not enough. An attempt succeeds as soon as any bytes arrive, even
+                // invalid ones, so the connection may already be in use and must be closed too.
                 if (link != null) {
                     link.violated(why);
                 }

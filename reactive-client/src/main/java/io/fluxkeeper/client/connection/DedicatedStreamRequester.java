@@ -39,8 +39,8 @@ final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSub
     }
 
     /**
-     * Called on the event loop for an error response. After a connection loss, it may be called on any thread, even
-     * during a send.
+     * Called on the event loop for an error response. After a connection loss, this method may be called on any thread,
+     * even during a send.
      */
     @Override
     public void onError(Throwable error) {

@@ -74,8 +74,8 @@ final class EventLoopWatchdog {
         Throwable where = new Throwable("stack trace of the blocked event loop thread");
         where.setStackTrace(blockage.stack().toArray(StackTraceElement[]::new));
         LOG.warn(
-                "{} blocks the event loop {}, so the client sends no heartbeats and may lose its session and locks."
-                        + " Move that work to Schedulers.boundedElastic(), with publishOn or subscribeOn",
+                "{} is blocking the event loop {}, so the client cannot send heartbeats and may lose its session and"
+                        + " locks. Move that work to Schedulers.boundedElastic(), with publishOn or subscribeOn",
                 blockage.place(),
                 blockage.thread(),
                 where);

@@ -5,8 +5,8 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 
 /**
- * An in-flight request. Confined to the client's event loop. A cancelled pipeline request still gets a response, which
- * is ignored.
+ * An in-flight request. Confined to the client's event loop. The peer answers a pipelined request even after
+ * cancellation, and the client ignores that response.
  */
 public class Exchange<R> {
     /**
@@ -16,17 +16,17 @@ public class Exchange<R> {
     private static final ReplyHandler<Object> DISCARD = new ReplyHandler<>() {
         @Override
         public void onReply(Object reply, int attempt) {
-            // cancelled
+            // Ignored, because the request was cancelled.
         }
 
         @Override
         public void onRefused(ServerReply.Refused refused, int attempt) {
-            // cancelled
+            // Ignored, because the request was cancelled.
         }
 
         @Override
         public void onLost(Throwable cause, int attempt) {
-            // cancelled
+            // Ignored, because the request was cancelled.
         }
     };
 

@@ -24,8 +24,8 @@ public final class Link {
     private static final int REQUEST_BYTES_USUAL = 256;
 
     /**
-     * The part of the message size limit that a request may not use. It leaves room for frame headers and metadata, and
-     * for a retry whose updated fields encode to more bytes.
+     * The number of bytes reserved within the message size limit for frame headers and metadata, and for a retry whose
+     * updated fields encode to more bytes.
      */
     private static final int HEADROOM_BYTES = 1_024;
 
@@ -36,7 +36,7 @@ public final class Link {
     private static final int REQUEST_BYTES_MAX = ApiCodec.MESSAGE_BYTES_MAX - HEADROOM_BYTES;
 
     /**
-     * Maximum number of dedicated RSocket streams, which is the number that every server version accepts. Further
+     * The maximum number of dedicated RSocket streams per connection. Every server version accepts this many. Further
      * streams share the pipeline.
      */
     static final int OWN_STREAMS_MAX = 1_000;
@@ -149,7 +149,10 @@ public final class Link {
         return closed;
     }
 
-    /** Copies the payload's data to offset 0 of a shared buffer, which is valid until the next payload arrives. */
+    /**
+     * Copies the payload's data to the start of a reused buffer, and returns that buffer. The next payload overwrites
+     * the contents.
+     */
     byte[] bytesOf(Payload payload) {
         ByteBuf data = payload.sliceData();
         int length = data.readableBytes();

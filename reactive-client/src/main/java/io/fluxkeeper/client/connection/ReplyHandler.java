@@ -24,6 +24,6 @@ public interface ReplyHandler<R> {
         return null;
     }
 
-    /** Called when the request can no longer get a response, for example because the connection was lost. */
+    /** Called when no response can arrive any more, for example because the connection was lost. */
     void onLost(Throwable cause, int attempt);
 }

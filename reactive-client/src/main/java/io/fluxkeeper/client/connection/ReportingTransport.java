@@ -7,8 +7,8 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
 
 /**
- * A transport that reports linkage errors to the client's loop. Reactor would throw them into Netty, which only logs
- * them.
+ * A transport that reports linkage errors to the client's loop. Reactor would otherwise rethrow these errors to Netty,
+ * which only logs them.
  */
 final class ReportingTransport implements ClientTransport {
     private final ClientTransport transport;

@@ -51,7 +51,7 @@ final class RouteMetadata {
         return metadata;
     }
 
-    /** Encodes a route name as the tag of a pipeline entry. */
+    /** Encodes a route name as a tag, the field that identifies a request's route in the pipeline. */
     static byte[] tag(String route) {
         byte[] name = route.getBytes(US_ASCII);
         byte[] tag = new byte[1 + name.length];

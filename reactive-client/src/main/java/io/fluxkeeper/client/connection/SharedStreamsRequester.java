@@ -16,8 +16,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Multiplexes streams over the pipeline when they have no dedicated RSocket stream. Confined to the client's event
- * loop. Streams are not notified when the pipeline ends, because the whole connection then closes.
+ * Multiplexes response streams, such as watches, over the pipeline once all dedicated RSocket streams are in use.
+ * Confined to the client's event loop. Streams are not notified when the pipeline ends, because the whole connection
+ * then closes.
  */
 final class SharedStreamsRequester {
     /**
@@ -36,7 +37,7 @@ final class SharedStreamsRequester {
     private final PipelineRequester pipeline;
     private final IntObjectMap<Shared<?>> streams = new IntObjectHashMap<>();
 
-    /** Resumed streams that have not been sent yet. */
+    /** Streams that are waiting to be reopened after a reconnect. */
     private final Queue<Shared<?>> waiting = new ArrayDeque<>();
 
     private int opening;
@@ -47,7 +48,10 @@ final class SharedStreamsRequester {
         this.pipeline = pipeline;
     }
 
-    /** Whether an entry number identifies a stream. Request numbers are never negative. */
+    /**
+     * Whether a pipeline entry's number identifies a stream. Streams have negative numbers, and single requests never
+     * do.
+     */
     static boolean isStream(int number) {
         return number < 0;
     }

@@ -20,7 +20,10 @@ import reactor.core.publisher.Mono;
 public abstract class SimulatedHost implements Timer {
     private static final ThreadLocal<Supplier<SimulatedHost>> OF_THREAD = new ThreadLocal<>();
 
-    /** Makes clients that connect on this thread run on the supplied host, until the result is disposed. */
+    /**
+     * Makes clients that connect on this thread run on the supplied {@code SimulatedHost}, until the result is
+     * disposed.
+     */
     public static Disposable use(Supplier<SimulatedHost> hosts) {
         OF_THREAD.set(hosts);
         return OF_THREAD::remove;

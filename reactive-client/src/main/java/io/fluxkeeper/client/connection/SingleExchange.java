@@ -36,8 +36,8 @@ final class SingleExchange<R> extends Exchange<R> implements CoreSubscriber<Payl
     }
 
     /**
-     * Called on the event loop for an error response. After a connection loss, it may be called on any thread, even
-     * during a send.
+     * Called on the event loop for an error response. After a connection loss, this method may be called on any thread,
+     * even during a send.
      */
     @Override
     public void onError(Throwable error) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamErrors {
     private static final int APPLICATION_CODE_MIN = ErrorCode.NO_NODE.wireCode();
 
-    /** Matches the error that a client gets if it connects to the peer port instead of the client port. */
+    /** Matches the error that a client gets if it connects to the peer-to-peer port instead of the client port. */
     private static final Pattern PEERS_PORT = Pattern.compile("wanted \\d+ bytes, \\d+ are left.*");
 
     private StreamErrors() {}
@@ -75,7 +75,8 @@ public final class StreamErrors {
     }
 
     /**
-     * Whether this is an ERROR frame other than an API error, which indicates a different protocol or a server failure.
+     * Whether the error is an RSocket ERROR frame that carries no API error. Such a frame means that the server has
+     * failed or speaks a different protocol.
      */
     static boolean isViolation(Throwable error) {
         return error instanceof RSocketErrorException;

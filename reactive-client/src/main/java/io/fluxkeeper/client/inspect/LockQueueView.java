@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in creation order. Only the front of
  * the queue is kept, because whether an entry holds the lock does not depend on later waiters. This class is public
- * only because the server's console uses it; applications should not.
+ * only because the server's console uses it; it is not meant for applications.
  */
 public final class LockQueueView {
     /** The child under which Curator's semaphore keeps one znode per granted permit. */
@@ -94,7 +94,7 @@ public final class LockQueueView {
         }
     }
 
-    /** Returns the total number of lock znodes, including those not kept. */
+    /** Returns the total number of lock znodes, including those beyond this view's size limit. */
     public long size() {
         return size;
     }

@@ -79,7 +79,7 @@ public record Context(String name, SortedMap<String, String> values) {
         }
         Path file = file(PASSWORD_FILE);
         if (file == null) {
-            throw error(AUTH + " requires " + PASSWORD_FILE + " or " + PASSWORD_VARIABLE);
+            throw error(AUTH + " is set, so the context must also set " + PASSWORD_FILE + " or " + PASSWORD_VARIABLE);
         }
         try {
             String secret = TextFileDecoder.decode(Files.readAllBytes(file))

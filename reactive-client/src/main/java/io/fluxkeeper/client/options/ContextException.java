@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.options;
 
-/** A context or the contexts file is invalid. The message gives the location and the problem. */
+/** A connection profile (context) or the contexts file is invalid. The message gives the location and the problem. */
 public final class ContextException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -108,7 +108,8 @@ public final class ContextFile {
             } else if (header.matches()) {
                 section = unquoted(header.group(1));
                 if (!NAME.matcher(section).matches()) {
-                    throw error("a context name must have at most 64 letters, digits, '.', '_' and '-', not '" + section
+                    throw error("a context name must have at most 64 characters (letters, digits, '.', '_' or '-'),"
+                            + " but is '" + section
                             + "'");
                 }
                 if (names().contains(section)) {
@@ -124,7 +125,7 @@ public final class ContextFile {
     private ContextLine setting(String line, String content, @Nullable String section) {
         Matcher setting = SETTING.matcher(content);
         if (!setting.matches()) {
-            throw error("expected KEY = VALUE, or [NAME] to begin a context");
+            throw error("expected a setting (KEY = VALUE) or a context header ([NAME])");
         }
         String key = unquoted(setting.group(1)).toLowerCase(Locale.ROOT).replace('_', '-');
         String value = setting.group(2);
@@ -203,7 +204,8 @@ public final class ContextFile {
     public void set(String name, Map<String, String> changes) {
         if (!NAME.matcher(name).matches()) {
             throw new ContextException(
-                    "a context name must have at most 64 letters, digits, '.', '_' and '-', not '" + name + "'");
+                    "a context name must have at most 64 characters (letters, digits, '.', '_' or '-'), but is '" + name
+                            + "'");
         }
         if (!names().contains(name)) {
             if (!lines.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Finds the known word closest to a misspelt one. */
 public final class SpellingSuggester {
-    /** A suggestion may differ from the typed word by one edit per this many characters. */
+    /** The number of characters per tolerated typo: longer words may differ from a suggestion by more edits. */
     private static final int CHARACTERS_PER_TYPO = 3;
 
     private SpellingSuggester() {}

@@ -1,4 +1,7 @@
-/** Contexts and option syntax, shared by the command line and the server's {@code backup} command. Not API. */
+/**
+ * Connection profiles (contexts) and option parsing, shared by the command line and the server's {@code backup}
+ * command. Not API.
+ */
 @NullMarked
 package io.fluxkeeper.client.options;
 

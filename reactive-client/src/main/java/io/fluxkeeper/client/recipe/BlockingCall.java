@@ -30,7 +30,8 @@ final class BlockingCall<T> {
 
     void start() {
         sink.onCancel(this::cancel);
-        Scheduler thread = Schedulers.newSingle(BlockingCall::newThread); // a simulation replaces Reactor's schedulers
+        // Use a Reactor scheduler rather than a plain thread, so that a simulation can replace it.
+        Scheduler thread = Schedulers.newSingle(BlockingCall::newThread);
         thread.schedule(() -> {
             try {
                 run();

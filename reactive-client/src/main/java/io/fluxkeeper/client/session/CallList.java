@@ -29,7 +29,7 @@ final class CallList {
         last = operation;
     }
 
-    /** Removes the operation from its list, if it is in one. */
+    /** Removes the call from the list that contains it, if any. */
     static void remove(ClientCall<?> operation) {
         CallList chain = operation.chain;
         if (chain == null) {
@@ -52,7 +52,7 @@ final class CallList {
         operation.next = null;
     }
 
-    /** Removes and returns the first operation; null if the list is empty. */
+    /** Removes and returns the first call; null if the list is empty. */
     @Nullable ClientCall<?> pollFirst() {
         ClientCall<?> operation = first;
         if (operation != null) {
@@ -77,7 +77,7 @@ final class CallList {
         }
     }
 
-    /** Passes each operation to the action, which may remove it. */
+    /** Passes each call to the action. The action may remove that call from the list. */
     void forEach(Consumer<ClientCall<?>> action) {
         ClientCall<?> operation = first;
         while (operation != null) {

@@ -37,7 +37,7 @@ final class CallQueue {
         actual.onSubscribe(operation);
         if (!pending.add()) {
             operation.fail(new TooBusyException(
-                    null, pending.max() + " calls are pending, which is the limit; slow down and retry"));
+                    null, pending.max() + " calls are pending, which is this client's limit; slow down and retry"));
             return;
         }
         operation.slot = pending;

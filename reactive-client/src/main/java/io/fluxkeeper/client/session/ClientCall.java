@@ -20,7 +20,9 @@ abstract class ClientCall<R> extends SingleValueSubscription<R> implements Reply
     /** The deadline, by the loop's clock; {@link Long#MAX_VALUE} for none. */
     long deadlineNanos = Long.MAX_VALUE;
 
-    /** How many times the request has been sent. Each response is tagged with its attempt. */
+    /**
+     * How many times the request has been sent. Each response is tagged with the number of the attempt that it answers.
+     */
     int attempt;
 
     /**

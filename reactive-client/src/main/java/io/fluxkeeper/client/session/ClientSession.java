@@ -55,8 +55,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
     /**
-     * A placeholder stamp for writes that are built only to be validated or described. A write gets its real stamp when
-     * it is sent.
+     * A placeholder session id and cxid for writes that are built only to be validated or described. A write gets its
+     * real {@link WriteStamp} when it is sent.
      */
     public static final WriteStamp ANY_STAMP = new WriteStamp(new SessionId(1), 1, 0);
 
@@ -98,8 +98,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private volatile @Nullable Zxid atLeast;
 
     /**
-     * The highest zxid seen on the current connection. If the service was restored from a backup before this connection
-     * was made, {@code atLeast} may be too high, but this zxid is still valid.
+     * The highest zxid seen on the current connection. After the service is restored from a backup, {@code atLeast} may
+     * hold a zxid that no longer exists. When {@code atLeast} is then lowered, this field is its lower bound.
      */
     private Zxid seenOnConnection = Zxid.ZERO;
 
@@ -135,7 +135,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         this.attacher = new SessionAttacher(loop, connector, addresses, options, newBackoff(), this);
     }
 
-    /** Opens a new session for every subscription, and emits it on the loop once it is attached. */
+    /**
+     * Returns a {@code Mono} that opens a new session for each subscriber. The session is emitted on the client's event
+     * loop once it is attached to a peer.
+     */
     public static Mono<ClientSession> open(ClientOptions options, ClientLoop loop, Random random) {
         return new Mono<>() {
             @Override
@@ -148,7 +151,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         };
     }
 
-    /** Starts a session without waiting for it. It keeps trying to connect until it is closed. */
+    /**
+     * Starts opening a session and returns immediately. The client keeps trying to connect until the application closes
+     * it.
+     */
     public static ClientSession inBackground(ClientOptions options, ClientLoop loop, Random random) {
         ClientSession session = new ClientSession(options, loop, random);
         loop.execute(() -> {
@@ -517,7 +523,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         events.lost(SessionEvent.Reason.EXPIRED);
         writes.expired(ended);
         Link left = link;
-        if (left != null) { // null if a connection attempt is already running
+        // The connection is null if the client is already reconnecting.
+        if (left != null) {
             link = null;
             leave(left, new SessionExpiredException(ended));
         }
@@ -534,7 +541,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             return;
         }
         Duration closeWait = options.requestTimeout().isZero() ? options.sessionTimeout() : options.requestTimeout();
-        closeTimers.add(loop.after(closeWait, () -> end(new SessionState.Closed()))); // leave the session to expire
+        // If the close request gets no response in time, terminate the client and let the session expire.
+        closeTimers.add(loop.after(closeWait, () -> end(new SessionState.Closed())));
         abandonIfUnreachable(writes.isEmpty() ? options.connectTimeout() : timeout());
         WritePipeline.Write<ServerReply.SessionClosed> close =
                 writes.new Write<>(Routes.SESSION_CLOSE, null, ClientRequest.CloseSession::new, new Closing());
@@ -632,7 +640,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         Zxid now = Zxid.max(zxid, seenOnConnection);
         if (before != null && before.isAfter(now)) {
             LOG.warn(
-                    "{}: the zxid went back to {} from {}: the service was reinitialised or restored from a backup",
+                    "{}: the service's zxid went back to {} from {}."
+                            + " The service was reinitialised or restored from a backup",
                     name(),
                     now,
                     before);
@@ -714,7 +723,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
 
         @Override
         public void onComplete() {
-            // onNext has already ended the session
+            // Nothing to do: onNext has already ended the session.
         }
     }
 }

@@ -34,7 +34,10 @@ final class CloseSteps {
         steps.remove(entry);
     }
 
-    /** Runs all steps concurrently, and then {@code close}. Later calls do nothing. */
+    /**
+     * Runs all steps concurrently, waits at most {@code waitMax} for them, and then runs {@code close}. Only the first
+     * call to this method has an effect.
+     */
     void run(Duration waitMax, Runnable close) {
         List<Mono<Void>> all;
         synchronized (this) {
@@ -46,8 +49,8 @@ final class CloseSteps {
         }
         Mono<Void> overdue = Mono.delay(waitMax)
                 .doOnNext(late -> LOG.warn(
-                        "the client's work did not stop within the session timeout ({} ms); closing anyway."
-                                + " Raise the session timeout if the cleanup needs longer",
+                        "running recipes did not stop within the session timeout ({} ms); closing the client anyway."
+                                + " Raise the session timeout if their cleanup needs more time",
                         waitMax.toMillis()))
                 .then();
         Mono.firstWithSignal(Mono.when(all), overdue).subscribe(null, noScheduler -> close.run(), close);

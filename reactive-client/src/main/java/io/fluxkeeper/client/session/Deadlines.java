@@ -12,8 +12,8 @@ import reactor.core.Disposable;
  */
 final class Deadlines {
     /**
-     * The number of scans per timeout period. The resulting interval is kept between {@link #SWEEP_MIN} and
-     * {@link #SWEEP_MAX}.
+     * How many times per timeout period the pending calls are checked for expiry. The resulting interval is kept
+     * between {@link #SWEEP_MIN} and {@link #SWEEP_MAX}.
      */
     private static final int SWEEPS_PER_TIMEOUT = 10;
 
@@ -43,7 +43,7 @@ final class Deadlines {
         }
     }
 
-    /** Stops scanning. */
+    /** Stops checking the pending calls for timeouts. */
     void end() {
         if (sweep != null) {
             sweep.dispose();

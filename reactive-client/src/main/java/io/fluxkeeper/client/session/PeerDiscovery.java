@@ -21,8 +21,8 @@ import reactor.core.Disposable;
  */
 final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
     /**
-     * The delay between connecting and the first request for the member list. Short-lived programs exit before they
-     * send that request.
+     * The delay between connecting and the first request for the member list. The delay spares short-lived programs
+     * that request.
      */
     static final Duration INITIAL_DELAY = Duration.ofSeconds(2);
 

@@ -93,8 +93,8 @@ final class PendingReads {
     }
 
     /**
-     * Returns the stamp for a read: the session, its last cxid and the last zxid seen. Reads share one stamp object
-     * until one of these values changes.
+     * Returns the {@link ReadStamp} to send with a read: the session, its last cxid and the last zxid seen. Reads share
+     * one instance until one of these values changes.
      */
     private ReadStamp stamp() {
         SessionId session = host.session();

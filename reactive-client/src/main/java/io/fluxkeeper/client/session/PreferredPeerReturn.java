@@ -23,7 +23,7 @@ final class PreferredPeerReturn {
 
     /**
      * The maximum delay before probing the preferred peer. The delay doubles each time the client returns to that peer.
-     * It is reset once the client has stayed connected to that peer for one full delay.
+     * The delay goes back to its minimum once the client has stayed connected there for as long as the current delay.
      */
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 

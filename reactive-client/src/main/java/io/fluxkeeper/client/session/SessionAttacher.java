@@ -134,7 +134,7 @@ final class SessionAttacher {
         }
         if (failures == addresses.size()) {
             LOG.warn(
-                    "no peer can be reached; still retrying all of them. Last error: {}",
+                    "no peer can be reached; the client keeps trying all peers. Last error: {}",
                     lastFailure == null ? "none" : StreamErrors.describe(lastFailure));
         }
         if (failures % addresses.size() == 0) {
@@ -275,7 +275,8 @@ final class SessionAttacher {
 
             @Override
             public void onRefused(ServerReply.Refused refused, int any) {
-                Attempt.this.onRefused(refused, any); // the peer may require authentication
+                // A peer that requires authentication may reject even a status request.
+                Attempt.this.onRefused(refused, any);
             }
 
             @Override
@@ -307,7 +308,8 @@ final class SessionAttacher {
         private void done(ServerReply.@Nullable SessionOpened opened) {
             Link attached = link;
             if (attached != null) {
-                link = null; // the listener owns the link from here on
+                // From here on, the listener owns the connection.
+                link = null;
                 authFailure = null;
                 stop();
                 listener.onAttached(attached, opened, sentNanos);

@@ -46,7 +46,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
         return phase == CANCELLED;
     }
 
-    /** Whether the subscriber gets no more signals. */
+    /** Whether the subscription has completed, failed or been cancelled. */
     final boolean isTerminated() {
         return phase >= TERMINATED;
     }

@@ -67,8 +67,8 @@ final class WritePipeline {
     private long resendFrom = NONE;
 
     /**
-     * The cxid from which writes were last resent immediately after a GAP error on this connection. If another GAP
-     * error asks for this cxid or a lower one, the writes are resent only after a delay.
+     * The cxid at which the last immediate resend on this connection started. A GAP error normally triggers an
+     * immediate resend. If the error asks for this cxid or a lower one, the resend is delayed instead.
      */
     private long gapFilled;
 
@@ -119,8 +119,8 @@ final class WritePipeline {
     }
 
     /**
-     * Fails the unsent writes. Writes that are bound to a session stay queued, because such a write may release a lock,
-     * which is still necessary if the session survives.
+     * Fails the unsent writes, except those that are bound to a session. A bound write stays queued because it may
+     * release a lock, and the lock must still be released if the session survives.
      */
     void failQueued(Supplier<Throwable> notApplied) {
         waiting.forEach(operation -> {
@@ -188,7 +188,8 @@ final class WritePipeline {
         while (write != null && fitsInWindow(write)) {
             CallList.remove(write);
             if (write.isCancelled()) {
-                write.releaseSlot(); // its cancellation task has not run yet
+                // The write is still queued only because the event loop has not processed its cancellation yet.
+                write.releaseSlot();
             } else {
                 assignCxid(write);
                 sendFirst(write, link);
@@ -197,7 +198,10 @@ final class WritePipeline {
         }
     }
 
-    /** Sends a write for the first time. An oversized write is never sent, so its cxid is reused for the next write. */
+    /**
+     * Sends a write for the first time. If the write is too large, it fails without being sent, and the next write
+     * reuses its cxid.
+     */
     private void sendFirst(Write<?> write, Link link) {
         try {
             write.sendOn(link);
@@ -300,7 +304,7 @@ final class WritePipeline {
         if (expected != null && from > expected) {
             LOG.warn(
                     "session {}: the peer expects cxid {}, but that write was already acknowledged;"
-                            + " resending after a delay",
+                            + " resending the pending writes after a delay",
                     host.session(),
                     expected);
             resendLater(from);
@@ -332,9 +336,9 @@ final class WritePipeline {
         private boolean answered;
 
         /**
-         * The error to report if the write was abandoned, otherwise null. A write is abandoned if an older peer does
-         * not know its route, or if it timed out on a full disk. The unused cxid would block all later writes, so a
-         * no-op is sent with that cxid instead.
+         * The error to report if the client has abandoned this write, otherwise null. The client abandons a write that
+         * the peer is too old to support, or that timed out because the service's disk was full. A no-op is then sent
+         * with the write's cxid, because a skipped cxid would block all later writes.
          */
         private @Nullable Throwable abandonReason;
 
@@ -410,7 +414,8 @@ final class WritePipeline {
                 abandonReason = lastFailure;
             }
             if (code == ErrorCode.SESSION_EXPIRED && attempt == 1) {
-                notAppliedFromHereOn(); // the only attempt was rejected, so it was not applied
+                // The write was sent only once and was rejected, so it cannot have been applied.
+                notAppliedFromHereOn();
             }
             if (host.handleSessionError(refused)) {
                 requeueIfUnnumbered();

@@ -10,9 +10,9 @@ package io.fluxkeeper.client.watch;
  */
 final class Credit {
     /**
-     * The number of items requested beyond the subscriber's demand. The start marker and a bookmark each use one credit
-     * but never reach the subscriber. The peer may spend the extra credit on events instead, so the event buffer must
-     * hold this many events.
+     * The number of items requested beyond the subscriber's demand. The extra credit pays for the start marker and one
+     * bookmark, which the subscriber never sees. The peer may send events with that credit instead, so the event buffer
+     * must have room for them.
      */
     static final int HIDDEN_ITEMS = 2;
 

@@ -33,8 +33,8 @@ sealed interface EventBuffer {
     int creditToRequest(Credit credit, long demand);
 
     /**
-     * A buffer that keeps every event, in order. {@link Credit} bounds its size. The watch holds back a {@code Reset}
-     * event until the next item arrives, and then adds both.
+     * A buffer that keeps every event, in order. {@link Credit} bounds its size. One received item can add two events,
+     * because a {@code Reset} event is added only together with the event that follows it.
      */
     final class Unconflated implements EventBuffer {
         private final Queue<TreeEvent> events = new ArrayDeque<>(Credit.HIDDEN_ITEMS);
@@ -67,8 +67,8 @@ sealed interface EventBuffer {
 
     /**
      * A buffer that keeps only the newest event for each path. Paths are emitted in the order in which they were first
-     * added. Each emitted change carries a position that precedes all events still in the buffer, so a watch that
-     * resumes from that position does not miss them.
+     * added. Each emitted change carries a stream position from before the oldest buffered event. A watch that resumes
+     * from that position therefore misses no buffered event.
      */
     final class Conflating implements EventBuffer {
         /** When this many paths have a buffered event, the client stops requesting items from the service. */
@@ -82,8 +82,8 @@ sealed interface EventBuffer {
         private @Nullable ChangePosition endPosition;
 
         /**
-         * Whether a resync is being delivered: the subscriber has received {@code Reset} but not yet {@code Exact}.
-         * Changes emitted during a resync carry no position.
+         * Whether the subscriber is receiving the full state again (a resync). A resync starts with a {@code Reset}
+         * event and ends with an {@code Exact} event. Changes emitted in between carry no stream position.
          */
         private boolean inResync;
 

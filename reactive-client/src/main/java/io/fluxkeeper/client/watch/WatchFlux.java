@@ -4,7 +4,7 @@ import io.fluxkeeper.client.TreeEvent;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
-/** A watch or an observation; every subscription opens a new stream. */
+/** The {@code Flux} behind the client's watch and observe calls. Every subscription opens a new stream. */
 public final class WatchFlux extends Flux<TreeEvent> {
     private final StreamSpec spec;
     private final WatchHost host;

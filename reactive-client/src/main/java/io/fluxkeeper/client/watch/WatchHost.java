@@ -21,7 +21,7 @@ public interface WatchHost {
     /** Returns the current session, or null if the client has none. */
     @Nullable SessionId session();
 
-    /** The highest zxid seen; null for none. */
+    /** Returns the highest zxid that the client has seen, or null if it has seen none. */
     @Nullable Zxid atLeast();
 
     /** Records a zxid received in a response, error or event. */
@@ -58,7 +58,7 @@ public interface WatchHost {
         ErrorCode code = refused.code();
         switch (code) {
             case SESSION_EXPIRED -> expired();
-            case SESSION_MOVED, UNKNOWN_SESSION -> failOver("the session is no longer attached to that peer");
+            case SESSION_MOVED, UNKNOWN_SESSION -> failOver("the session is no longer attached to the connected peer");
             default -> {
                 if (code.next() != ErrorCode.Next.RETRY_ELSEWHERE) {
                     return false;

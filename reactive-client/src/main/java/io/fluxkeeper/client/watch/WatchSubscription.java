@@ -61,8 +61,8 @@ public final class WatchSubscription implements Subscription {
     private @Nullable ZnodePath lastResynced;
 
     /**
-     * A {@code Reset} item that has been received but not yet buffered. It is held back until the next item of the full
-     * state arrives, so that the watch can still resume from its old position if the connection is lost first.
+     * A {@code Reset} item that has been received but not yet buffered, or null. The reset takes effect only when the
+     * next item arrives. If the connection is lost before then, the watch can still resume from its old position.
      */
     private WatchItem.@Nullable Reset resetting;
 
@@ -272,7 +272,11 @@ public final class WatchSubscription implements Subscription {
         emit();
     }
 
-    /** Advances the received position and, if nothing is buffered, the delivered position too. */
+    /**
+     * Handles a bookmark, with which the peer reports that there are no further changes up to the given position.
+     * Advances {@code position}. Also advances {@code delivered}, unless events are buffered or a resync is in
+     * progress.
+     */
     private void onBookmark(ChangePosition quietUpTo) {
         advance(quietUpTo);
         if (buffer.isEmpty() && !resyncing) {
@@ -294,7 +298,8 @@ public final class WatchSubscription implements Subscription {
 
     private void onState(WatchItem item) {
         if (item instanceof WatchItem.Reset reset) {
-            host.onHistoryChanged(reset.zxid()); // no effect unless the zxid is older than the last one seen
+            // This call has no effect unless the reset's zxid is older than the highest zxid that the client has seen.
+            host.onHistoryChanged(reset.zxid());
             resetting = reset;
             return;
         }
@@ -349,10 +354,12 @@ public final class WatchSubscription implements Subscription {
     private void onRefused(ServerReply.Refused refused) {
         host.seen(refused.zxid());
         if (host.handleSessionError(refused)) {
-            return; // attached() or end() will be called next
+            // The session will either resume this watch with attached() or terminate it with end().
+            return;
         }
         if (refused.code() == ErrorCode.MALFORMED && forgetHistory()) {
-            retryLater(); // retry without the history field, which an older peer rejects
+            // Older peers reject the history field, so the request is retried without that field.
+            retryLater();
             return;
         }
         if (refused.code() == ErrorCode.OTHER_HISTORY) {

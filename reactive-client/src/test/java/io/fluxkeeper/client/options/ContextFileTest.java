@@ -68,8 +68,8 @@ class ContextFileTest {
             `[a]\nconnect = h:1\nconnect = h:2` | line 3: key 'connect' is set twice; remove one of the lines
             `[a]\n\n[a]` | line 3: context a is defined twice
             `[a]\nh:1 h:2` | line 2: unknown key 'h' in a context
-            `[a]\nlocalhost` | line 2: expected KEY = VALUE, or [NAME] to begin a context
-            `[a b]` | line 1: a context name must have at most 64 letters, digits, '.', '_' and '-', not 'a b'
+            `[a]\nlocalhost` | line 2: expected a setting (KEY = VALUE) or a context header ([NAME])
+            `[a b]` | line 1: a context name must have at most 64 characters (letters, digits, '.', '_' or '-'), but is 'a b'
             `[a]\ntls = yes` | line 2: tls must be true or false, not 'yes'
             """)
     void parseErrorReportsItsLineNumber(String text, String message) {

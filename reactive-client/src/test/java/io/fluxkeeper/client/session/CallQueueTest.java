@@ -58,7 +58,7 @@ class CallQueueTest {
         TestCall tooMany = submit();
         assertThat(tooMany.failure())
                 .isInstanceOf(TooBusyException.class)
-                .hasMessage("3 calls are pending, which is the limit; slow down and retry");
+                .hasMessage("3 calls are pending, which is this client's limit; slow down and retry");
         tooMany.releaseSlot(); // no effect: the rejected call never held a slot
 
         first.releaseSlot();

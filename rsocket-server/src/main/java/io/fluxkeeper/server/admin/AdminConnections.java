@@ -125,7 +125,8 @@ final class AdminConnections {
             if (total <= budget || largest == growing) {
                 return;
             }
-            largest.close("admin connections use more than " + budget + " bytes, and this one uses the most");
+            largest.close("admin connections use more than " + budget + " bytes of memory,"
+                    + " and this connection uses the most");
         }
     }
 

@@ -35,7 +35,10 @@ public interface AdminEndpoint {
         return false;
     }
 
-    /** Handles a write, under the same rules as {@link #answer}. */
+    /**
+     * Handles a write request. Like {@link #answer}, this method runs on the admin port's event loop and must not
+     * block.
+     */
     default Mono<AdminResponse> change(AdminWrite change) {
         throw new IllegalStateException("this endpoint is read-only");
     }
@@ -44,7 +47,7 @@ public interface AdminEndpoint {
      * An HTTP response.
      *
      * @param body sent verbatim
-     * @param parts streamed after the body, with back-pressure; null if there are none
+     * @param parts further chunks that are streamed after the body, with back-pressure; null if there are none
      */
     record AdminResponse(
             HttpResponseStatus status,

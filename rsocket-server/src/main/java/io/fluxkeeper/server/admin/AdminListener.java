@@ -203,7 +203,7 @@ public final class AdminListener {
         return AdminResponse.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the peer's log");
     }
 
-    /** Returns the path prefix, for endpoints with a path parameter such as {@code /commands/ruok}. */
+    /** Returns the URL path up to and including its last slash: {@code /commands/} for {@code /commands/ruok}. */
     private static String parentOf(String path) {
         return path.substring(0, Math.max(0, path.lastIndexOf('/')) + 1);
     }
@@ -241,8 +241,8 @@ public final class AdminListener {
     }
 
     /**
-     * Sends the parts one at a time. Otherwise Reactor Netty would prefetch 128 parts, whatever their size, even for a
-     * client that does not read.
+     * Sends the chunks of a response body one at a time. Otherwise Reactor Netty would prefetch 128 chunks of any size,
+     * even for a client that does not read.
      */
     private static Mono<Void> sendOneByOne(HttpServerResponse response, Flux<byte[]> parts) {
         // Without this header, nginx holds back events until its buffer is full, and spools backups to its disk.

@@ -75,7 +75,7 @@ public final class AdminQuery {
         });
     }
 
-    /** Like {@link #inspect}, but also works while the peer does not serve. */
+    /** Like {@link #inspect}, but also works while the peer is not serving client requests. */
     <T> Mono<T> inspectConnections(Function<ReplicaInspector, @Nullable T> reader) {
         return Mono.<T>create(sink -> {
                     ReplicaInput input = new ReplicaInput.Inspect(replica -> {

@@ -92,7 +92,7 @@ public final class AdminRequest {
         ZnodePath after = text("after") == null ? top : znode("after");
         if (!top.contains(after)) {
             throw new AdminEndpoint.AdminRequestException(
-                    "the parameter after must be a path below " + top + ", not " + after);
+                    "the parameter \"after\" must be a path below " + top + ", not " + after);
         }
         return after;
     }

@@ -66,7 +66,8 @@ record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Ident
             length += part.length;
             if (length <= BODY_BYTES_MAX) {
                 kept.writeBytes(part);
-                client.holdBody(2 * part.length); // the buffer grows by doubling
+                // Count twice the size, because the buffer grows by doubling.
+                client.holdBody(2 * part.length);
             }
         }
 

@@ -98,7 +98,8 @@ public final class BackupPage implements AdminEndpoint {
         }
         PinnedState version = new PinnedState();
         return adminQuery
-                .submit(new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
+                // Sync first, so that the backup includes every write that any peer has acknowledged.
+                .submit(new ClientRequest.Sync(ReadStamp.NONE))
                 .flatMap(synced -> version.tryPin(synced.zxid())
                         .repeatWhenEmpty(POLLS_MAX, polls -> polls.delayElements(POLL_INTERVAL)))
                 .map(ready -> new AdminResponse(
@@ -109,10 +110,11 @@ public final class BackupPage implements AdminEndpoint {
                 .doOnError(failed -> version.release("failed to start"))
                 .doOnCancel(() -> version.release("cancelled by the client"))
                 .onErrorResume(
-                        IllegalStateException.class, // polling limit reached
+                        IllegalStateException.class, // repeatWhenEmpty signals this exception after POLLS_MAX polls.
                         behind -> Mono.just(AdminResponse.error(
                                 HttpResponseStatus.SERVICE_UNAVAILABLE,
-                                "this peer's store has not caught up; try another peer, or try again later")));
+                                "cannot start the backup: this peer's state file lacks the latest writes;"
+                                        + " try another peer, or try again later")));
     }
 
     /**
@@ -130,7 +132,10 @@ public final class BackupPage implements AdminEndpoint {
         });
     }
 
-    /** The pinned version of the state for one backup. Confined to the store thread. */
+    /**
+     * The snapshot that one backup reads. The store protects it from compaction until it is released. Confined to the
+     * store thread.
+     */
     private final class PinnedState {
         private final long sinceMillis = System.currentTimeMillis();
         private @Nullable StateStore of;
@@ -172,7 +177,7 @@ public final class BackupPage implements AdminEndpoint {
             Iterator<StateChunk> left = chunks;
             if (released || from == null || left == null || of != currentStore) {
                 sink.error(new UncheckedIOException(new IOException(
-                        "the backup was aborted: it was cancelled, or the peer replaced its state file")));
+                        "the backup stopped because it was cancelled or the peer replaced its state file")));
             } else if (left.hasNext()) {
                 sink.next(writer.chunk(left.next()));
             } else {

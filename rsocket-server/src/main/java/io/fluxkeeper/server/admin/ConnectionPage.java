@@ -38,7 +38,8 @@ public record ConnectionPage(AdminQuery adminQuery, FrontPort port) implements A
 
     private static Details details(ReplicaInspector replica, long id) {
         List<SessionId> attached = replica.sessionsOf(id);
-        PathPage ephemerals = new PathPage(ITEMS_MAX); // shared by all sessions
+        // One limit applies to the ephemeral znodes of all the connection's sessions together.
+        PathPage ephemerals = new PathPage(ITEMS_MAX);
         List<Session> sessions = attached.stream()
                 .limit(ITEMS_MAX)
                 .map(replica::session)

@@ -96,7 +96,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
         }
 
         /**
-         * Whether the path contains the search text. Matches that lie entirely within an ancestor's path are ignored;
+         * Whether the path contains the search text. At least part of the match must be in the znode's own name;
          * otherwise every descendant of a matching znode would match too.
          */
         private boolean matches(String path, String name) {

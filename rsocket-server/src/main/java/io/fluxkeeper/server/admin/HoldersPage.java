@@ -35,7 +35,10 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
                         queue -> queue.size() > 0 ? Mono.just(json(queue.participants(), queue.size())) : leases(path));
     }
 
-    /** Reads the path as a Curator semaphore, which keeps its znodes one level deeper than a lock. */
+    /**
+     * Lists the holders and waiters of the Curator semaphore at this path. A semaphore keeps their znodes one level
+     * deeper than a lock does.
+     */
     private Mono<AdminResponse> leases(ZnodePath path) {
         return Mono.zip(
                 readQueueIfExists(path.child(LockQueueView.LEASES)),
@@ -72,7 +75,8 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
         return list(path, after, false).flatMap(page -> {
             if (page.stat().numChildren() > CHILDREN_MAX) {
                 return Mono.error(new AdminRequestException(path + " has more than " + CHILDREN_MAX
-                        + " children, too many to scan here; if it is a lock, run `fluxkeeper holders`"));
+                        + " children, too many for the admin port to scan;"
+                        + " if this znode is a lock, run `fluxkeeper holders`"));
             }
             return page.children().stream().anyMatch(HoldersPage::isEphemeral)
                     ? list(path, after, true)

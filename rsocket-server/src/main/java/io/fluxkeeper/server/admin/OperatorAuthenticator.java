@@ -32,8 +32,10 @@ final class OperatorAuthenticator {
     private static final String BEARER = "Bearer ";
 
     private static final String AUTH_REQUIRED =
-            "authentication required: send the header" + " \"Authorization: Bearer TOKEN\", with the contents of "
-                    + Operators.TOKEN_FILE + " in the data directory, or NAME:TOKEN of a user listed in access.super";
+            "authentication required: send the header \"Authorization: Bearer TOKEN\"."
+                    + " TOKEN is either the contents of "
+                    + Operators.TOKEN_FILE + " in the data directory, or the NAME:TOKEN"
+                    + " credential of a user listed in access.super";
 
     /**
      * While the audit log has a backlog, each response is delayed by this long, so that clients do not produce audit
@@ -101,7 +103,8 @@ final class OperatorAuthenticator {
                 .delayUntil(response ->
                         front.requestObservers().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
                 .doOnCancel(
-                        () -> recordResult.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
+                        // The outcome is unknown, because a cancelled write may still be applied.
+                        () -> recordResult.accept(ErrorCode.OUTCOME_UNKNOWN.name()));
     }
 
     /** Describes the request for the audit log. Writes are prefixed with their HTTP method. */
@@ -130,7 +133,7 @@ final class OperatorAuthenticator {
         if (text == null && PortTls.subject(channel) != null && isCrossSite(request)) {
             return Mono.just(AdminResponse.error(
                     HttpResponseStatus.FORBIDDEN,
-                    "a client certificate does not authenticate a cross-site request; " + AUTH_REQUIRED));
+                    "the client certificate was ignored because this is a cross-site request; " + AUTH_REQUIRED));
         }
         byte[] token = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
         if (AccessRules.isSuper(who.known()) || token != null && who.authenticate("super", token)) {

@@ -26,8 +26,8 @@ import reactor.core.publisher.Mono;
  */
 public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
     /**
-     * The maximum bytes of znode data in one response. A client reads longer data in parts, by passing an
-     * {@code offset} and the {@code mzxid} from the first response.
+     * The maximum bytes of znode data in one response. A client reads longer data with further requests. Each passes an
+     * {@code offset}, and repeats the {@code mzxid} that the first response returned.
      */
     private static final int DATA_BYTES_MAX = 256 << 10;
 

@@ -38,7 +38,7 @@ record AuditLine(
 
     private static final int CHARACTERS_TYPICAL = 250;
 
-    /** A line for an action of the peer itself, with no client. */
+    /** Creates the audit line for an action that the peer took without a client request. */
     static AuditLine ofPeer(@Nullable SessionId session, String operation, String path, @Nullable Zxid zxid) {
         return new AuditLine(System.currentTimeMillis(), "", "", "", session, operation, path, "OK", zxid, null);
     }

@@ -37,7 +37,7 @@ public final class AuditLog {
      */
     private static final long BACKLOG_BYTES_MAX = 3 * LogThread.BACKLOG_BYTES;
 
-    /** Bytes reserved for the lines of pending requests. */
+    /** The bytes reserved for the audit lines of requests that have not been answered yet. */
     private final AtomicLong reservedBytes = new AtomicLong();
 
     private final boolean on;

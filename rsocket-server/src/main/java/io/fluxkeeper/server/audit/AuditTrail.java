@@ -113,8 +113,8 @@ public final class AuditTrail {
             String result,
             @Nullable Zxid zxid,
             boolean admitted) {
-        // Consecutive lines share one string of identities, so only the first line that uses a new string is charged
-        // for it.
+        // Audit lines share the string that lists the client's identities. Count that string's memory only when the
+        // string has just been rebuilt.
         long bytes = lineBytes(target) + (refreshIdentities() ? (long) Character.BYTES * identitiesText.length() : 0);
         AuditLine line = new AuditLine(
                 System.currentTimeMillis(),

@@ -22,8 +22,8 @@ final class LogText {
     static final int CHARACTERS_MAX = 1_000;
 
     /**
-     * The minimum length to which a digest identity is truncated. Normally, each of a client's digest identities gets
-     * an equal share of {@link #CHARACTERS_MAX}.
+     * A digest identity is never truncated to fewer characters than this. Above this minimum, a client's digest
+     * identities share {@link #CHARACTERS_MAX} equally.
      */
     private static final int DIGEST_CHARACTERS_MIN = 32;
 

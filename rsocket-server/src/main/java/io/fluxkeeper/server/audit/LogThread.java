@@ -21,8 +21,8 @@ public final class LogThread implements WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
 
     /**
-     * The backlog size at which clients get back-pressure. While the disk hangs, new lines are dropped once the backlog
-     * exceeds this size.
+     * When the queued log lines reach this many bytes, clients get back-pressure. If the disk also hangs, further lines
+     * are dropped.
      */
     static final long BACKLOG_BYTES = MemoryBudgets.ofThisJvm().auditBacklog();
 
@@ -32,7 +32,7 @@ public final class LogThread implements WorkerThread.Work {
      */
     private static final long BACKLOG_BYTES_MAX = 4 * BACKLOG_BYTES;
 
-    /** The heap size of a queued line, excluding its path. */
+    /** The heap size of a queued log line, excluding the znode path in that line. */
     static final int LINE_BYTES = 200;
 
     /** The disk is considered hung if one line takes longer than this. */
@@ -136,8 +136,8 @@ public final class LogThread implements WorkerThread.Work {
     }
 
     /**
-     * Writes a limited number of lines and then reports any dropped lines. Without the limit, a queue that never
-     * empties would postpone the report forever.
+     * Writes one batch of queued log lines and then reports any dropped lines. The batch is limited in size, so that a
+     * queue that never empties cannot postpone the report forever.
      */
     @Override
     public long runOnce() {
@@ -158,8 +158,9 @@ public final class LogThread implements WorkerThread.Work {
     private static void run(Runnable line) {
         try {
             line.run();
-        } catch (RuntimeException defect) { // must not prevent the other lines from being written
-            LOG.error("a line of the log could not be written", defect);
+            // One failed line must not prevent the other lines from being written.
+        } catch (RuntimeException defect) {
+            LOG.error("could not write an entry to the audit log or the slow request log", defect);
         }
     }
 

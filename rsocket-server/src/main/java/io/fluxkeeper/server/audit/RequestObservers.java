@@ -24,7 +24,10 @@ public record RequestObservers(
                 audit, SlowRequests.of(settings.slowAfter(), audit.thread(), delays, meters), observations);
     }
 
-    /** Writes the queued lines. The result always completes, even if the disk hangs. */
+    /**
+     * Stops the log thread after it has written the queued log lines. The returned future completes even if the disk
+     * hangs.
+     */
     public CompletableFuture<Void> stop() {
         return audit.thread().stop();
     }

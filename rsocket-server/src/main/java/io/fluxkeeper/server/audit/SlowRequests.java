@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class SlowRequests {
-    /** Logs nothing. */
+    /** A disabled slow request log. */
     public static final SlowRequests OFF =
             new SlowRequests(Long.MAX_VALUE, new LogThread(), new Delays(), System::nanoTime);
 
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
 
-    /** The limit on lines per minute. Further slow requests are only counted. */
+    /** The maximum number of slow requests logged per minute. Further slow requests are only counted. */
     static final int LINES_MAX = 10;
 
     private final long slowNanos;

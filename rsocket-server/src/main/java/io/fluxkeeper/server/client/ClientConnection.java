@@ -134,7 +134,9 @@ final class ClientConnection implements RSocket, FrontConnection {
         if (!connection.isClosing()) {
             connection.sendUrgent(new ReplicaInput.ConnectionCongested(connection.number, congested));
         }
-        if (!congested) { // the end of congestion is always reported on the event loop
+        // Calling the request processor is safe here, because the end of congestion is always reported on the event
+        // loop.
+        if (!congested) {
             requests.returnResponseCredit();
         }
     }
@@ -144,7 +146,8 @@ final class ClientConnection implements RSocket, FrontConnection {
             connection.listener.metrics().closedForUnsentBytes();
             close("the client reads too slowly: this connection has " + unsentBytes + " unsent bytes, more than "
                     + connection.listener.limits().unsentBytesMax());
-            ChannelFuture unused = connection.channel.close(); // a graceful close would wait for the client to read
+            // Abort the connection, because a graceful close would wait for the client to read.
+            ChannelFuture unused = connection.channel.close();
         }
     }
 

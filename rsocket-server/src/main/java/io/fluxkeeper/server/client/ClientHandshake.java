@@ -91,9 +91,8 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});
         return RSocketServer.create((setup, requester) -> accept(setup, monitored.requested(), gate, unsent))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
-                // Requests never reach this limit: FrameGate enforces a much lower one and rejects fragments. The limit
-                // cannot be lowered, because RSocket requires it to fit the largest frame, and responses need frames of
-                // that size.
+                // RSocket requires this limit to be at least the maximum frame size, which large responses need.
+                // Requests never reach it, because FrameGate enforces a much lower limit and rejects fragments.
                 .maxInboundPayloadSize(FrameGate.FRAME_BYTES_MAX)
                 // Make RSocket's timeout longer than this class's own deadline. That deadline should fire first,
                 // because it logs the reason and also covers the WebSocket handshake.

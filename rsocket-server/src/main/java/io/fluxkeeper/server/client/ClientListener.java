@@ -34,10 +34,10 @@ public final class ClientListener {
     private static final int TCP_FRAMING_BYTES = 3;
 
     /**
-     * Limits the unsent bytes that the kernel buffers beyond the client's TCP window. By default, the kernel accepts
-     * megabytes for a client that does not read. A stream would have to fill that buffer before its backlog reached
-     * {@code streamBytesHigh} and the stream paused. Systems without TCP_NOTSENT_LOWAT get a small send buffer instead,
-     * which also limits throughput to distant clients.
+     * Limits the bytes that the kernel accepts but cannot send yet (TCP_NOTSENT_LOWAT). By default, the kernel accepts
+     * megabytes for a client that does not read, which delays back-pressure: a stream pauses only when another {@code
+     * streamBytesHigh} bytes are queued in this process. Systems without this socket option get a small send buffer
+     * instead, which also limits throughput to distant clients.
      */
     private static final long NOT_SENT_BYTES_MAX = 16 << 10;
 
@@ -50,7 +50,7 @@ public final class ClientListener {
     /**
      * Creates a listener that has its own memory budget for watches.
      *
-     * @param meters for the metrics {@code fluxkeeper.client.*}
+     * @param meters registers the metrics {@code fluxkeeper.client.*}
      * @param loops the event loops to run on; the caller must dispose of them after {@link Listening#stop}
      */
     public ClientListener(FrontServices front, PeerMeters meters, LoopResources loops) {
@@ -171,7 +171,8 @@ public final class ClientListener {
 
     private static Mono<Void> serve(DuplexConnection transport, Connection connection, int framingBytes) {
         ClientHandshake handshake = ClientHandshake.of(connection.channel());
-        if (handshake == null) { // the channel was rejected when it was accepted, and is already closed
+        // ClientHandshake has already rejected and closed this channel.
+        if (handshake == null) {
             transport.dispose();
             return Mono.empty();
         }

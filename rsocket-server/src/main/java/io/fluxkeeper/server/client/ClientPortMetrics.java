@@ -39,9 +39,9 @@ final class ClientPortMetrics {
         this.watchItems = counter("watch.items", "Items sent to clients on watch and observe streams");
         gauge("connections", front.admission()::connections, "Connections that finished their SETUP");
         gauge("handshakes", front.admission()::handshakes, "Connections that have not finished their SETUP");
-        gauge("connection.bytes", front.admission()::bytes, "Estimated heap of open connections");
+        gauge("connection.bytes", front.admission()::bytes, "Estimated heap used by open connections");
         gauge("unanswered.bytes", front.unanswered()::counted, "Bytes of requests that are not answered yet");
-        gauge("unread.bytes", front.unread()::counted, "Memory of responses that clients have not read");
+        gauge("unread.bytes", front.unread()::counted, "Memory used by responses that clients have not read");
         gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by partly received frames");
         gauge("subscriptions", front.port()::subscriptions, "Open watch and observe streams");
         gauge("watch.bytes", watchBudget::used, "Estimated heap size of watches");

@@ -36,8 +36,8 @@ final class ClientRequestProcessor {
     private int unanswered;
 
     /**
-     * The pending heartbeat that was not charged to the request budget, or null. One heartbeat at a time is exempt from
-     * the budget, so that a session does not expire just because other requests have filled the budget.
+     * The one pending heartbeat that is exempt from the request budget, or null. The exemption keeps a session from
+     * expiring just because other requests have filled the budget.
      */
     private @Nullable PendingRequest freeHeartbeat;
 
@@ -74,7 +74,7 @@ final class ClientRequestProcessor {
      * @param reader decodes the request's data
      * @param size the request's total size on the wire
      * @param traceParent null if the request is not traced
-     * @param number passed back with the response
+     * @param number the request number, which is passed back with the response
      */
     void handle(
             RSocketRequestReader reader,
@@ -154,8 +154,8 @@ final class ClientRequestProcessor {
             }
             if (!connection.identities.authenticate(authenticate.scheme(), authenticate.proof())) {
                 return rejectCredential("authentication failed for the scheme " + authenticate.scheme()
-                        + "; use the scheme user or digest with NAME:PASSWORD,"
-                        + " or the scheme super with this peer's operator token");
+                        + "; use the scheme 'user' or 'digest' with NAME:PASSWORD,"
+                        + " or the scheme 'super' with this peer's operator token");
             }
         }
         ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();

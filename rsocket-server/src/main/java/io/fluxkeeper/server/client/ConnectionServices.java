@@ -129,7 +129,8 @@ final class ConnectionServices {
      */
     void pipelineOpen(Runnable flush) {
         gate.channelOpen();
-        flushPipeline = flush; // FrameGate admits one pipeline at a time
+        // One callback is enough, because FrameGate allows only one open pipeline per connection.
+        flushPipeline = flush;
     }
 
     void pipelineClosed() {

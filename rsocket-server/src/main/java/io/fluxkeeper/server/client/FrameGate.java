@@ -20,10 +20,10 @@ import reactor.core.publisher.Flux;
  * fragments, oversized frames, and a second request-channel while one is open. Also counts outgoing bytes.
  */
 final class FrameGate extends ForwardingConnection {
-    /** RSocket allows no larger frame. */
+    /** The largest frame size that RSocket allows. */
     static final int FRAME_BYTES_MAX = (1 << 24) - 1;
 
-    /** Stream id, type and flags. */
+    /** The size of an RSocket frame header, which holds the stream id, the frame type and the flags. */
     private static final int HEADER_BYTES = 6;
 
     private static final int FLAG_BITS = 10;
@@ -58,8 +58,8 @@ final class FrameGate extends ForwardingConnection {
     private int channel;
 
     /**
-     * The stream id of the last request-channel that this filter passed to RSocket. RSocket may not have opened that
-     * channel. Confined to the event loop.
+     * The stream id of the last request-channel that this filter passed to RSocket, whether or not RSocket then opened
+     * the channel. Confined to the event loop.
      */
     private int admittedChannel;
 
@@ -108,8 +108,8 @@ final class FrameGate extends ForwardingConnection {
         }
         switch (type) {
             case REQUEST_RESPONSE:
-                // The size is checked later. An oversized write must still consume its cxid, so it has to be parsed
-                // before it is rejected.
+                // The request size limit is enforced later, after parsing, because even an oversized write must consume
+                // its cxid.
                 return admitsRequest(frame, streamId, typeAndFlags, HEADER_BYTES, FRAME_BYTES_MAX);
             case REQUEST_STREAM:
                 return admitsRequest(
@@ -118,7 +118,8 @@ final class FrameGate extends ForwardingConnection {
             case REQUEST_CHANNEL:
                 return admitsChannel(frame, streamId, typeAndFlags);
             case REQUEST_FNF, METADATA_PUSH:
-                metrics.droppedFrame(); // RSocket has no way to respond to these
+                // These frame types have no response in RSocket, so the client cannot be sent an error.
+                metrics.droppedFrame();
                 return false;
             case REQUEST_N:
                 return fits(size, HEADER_BYTES + REQUEST_N_BYTES, limits.requestBytesMax(), "REQUEST_N");
@@ -172,7 +173,7 @@ final class FrameGate extends ForwardingConnection {
             return refuse(
                     streamId,
                     ErrorCode.MALFORMED,
-                    "a request-channel has no flow control for responses: its initial request n must be "
+                    "a request-channel must request unlimited responses: its initial request n must be "
                             + Integer.MAX_VALUE + ", not " + requestN);
         }
         if (channel != 0) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HostReplyEnricher {
     /**
-     * A page of clients ends once their identities exceed this many characters. One connection may have a hundred long
-     * identities.
+     * The limit on the total length of the identities in one page of a client listing. Limiting the number of clients
+     * is not enough, because one connection may have a hundred long identities.
      */
     private static final int CHARACTERS_MAX = 1 << 20;
 
@@ -49,9 +49,9 @@ final class HostReplyEnricher {
     }
 
     /**
-     * Builds a page of open connections, and copies each connection's sessions and watches from {@code known}, the
-     * replica's page. Both pages have the same start and limit, but the replica omits connections without sessions or
-     * watches. So {@code known} includes every connection on this page that has any.
+     * Lists one page of this peer's open connections. Each connection's sessions and watches are copied from {@code
+     * known}, the replica's response to the same request. A connection that is missing from {@code known} has neither
+     * sessions nor watches.
      */
     private static ServerReply complete(
             ServerReply.Clients known, ClientRequest.ListClients page, ClientServices listener) {

@@ -21,8 +21,8 @@ final class MessageEncoder {
     private static final int BYTES_TYPICAL = 256;
 
     /**
-     * The maximum size of a cached item. Larger items consist mostly of znode data, which the encoder only copies, so a
-     * cache would save little.
+     * The size of the largest watch item whose encoding is cached. A larger item consists mostly of znode data.
+     * Encoding that data is just a copy, so caching would save little.
      */
     static final int CACHED_BYTES_MAX = 16 << 10;
 
@@ -44,7 +44,7 @@ final class MessageEncoder {
         }
     }
 
-    /** Like {@link #encode}, but reuses the bytes if this same object was encoded last. */
+    /** Like {@link #encode}, but reuses the previous result if this encoder has just encoded the same item instance. */
     Payload encodeShared(WatchItem item, ApiCodec codec, ByteBufAllocator allocator) {
         if (item == last && codec == lastCodec) {
             return ByteBufPayload.create(allocator.ioBuffer(lastBytes.length).writeBytes(lastBytes));

@@ -129,7 +129,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
         return subject == null ? "" : subject.value();
     }
 
-    /** The stamp of an invalid write, or null for any other request. */
+    /** Returns the session and cxid of a malformed write, or null for any other request. */
     @Nullable WriteStamp stamp() {
         return invalid == null ? null : invalid.stamp();
     }

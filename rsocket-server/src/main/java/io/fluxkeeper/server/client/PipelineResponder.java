@@ -135,7 +135,8 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             if (SharedStreamsResponder.isStreamEntry(entry)) {
                 streams.handle(number, entry, length, startNanos);
             } else {
-                streams.submitOpened(); // subscribe first, so that a watch sees the writes that follow it
+                // Submit new watches first, so that each watch sees the writes that were sent after it.
+                streams.submitOpened();
                 String trace = traces == null ? null : TraceMetadata.next(traces, number);
                 submit(reader, number, entry, length, startNanos, trace);
             }
@@ -320,7 +321,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
 
     @Override
     public void request(long n) {
-        // Demand is unlimited from the start.
+        // Nothing to do: a request-channel is accepted only if its initial demand is unlimited.
     }
 
     /** Drops the responses. The requests are still executed, and count as pending until the replica replies. */

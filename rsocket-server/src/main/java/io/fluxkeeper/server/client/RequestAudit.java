@@ -93,7 +93,10 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
         super.closed();
     }
 
-    /** Returns true for a write with a cxid. The replica drops all other requests when their connection closes. */
+    /**
+     * Returns true for a write with a cxid, which the replica answers even after the connection has closed. The replica
+     * drops the connection's other requests.
+     */
     @Override
     protected boolean isAnsweredAfterClose(PendingRequest pending) {
         return pending.isNumbered();

@@ -31,7 +31,7 @@ final class RequestRejectedException extends CustomRSocketException {
     }
 
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // touches no state
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // this override touches no state, so it needs no lock
     public Throwable fillInStackTrace() {
         return this;
     }

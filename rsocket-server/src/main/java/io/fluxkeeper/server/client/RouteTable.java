@@ -137,7 +137,7 @@ final class RouteTable {
             throw malformed("the request's routing metadata is truncated in the middle of the route tag");
         }
         if (length == 0) {
-            throw malformed("the metadata names no route: its first tag is empty");
+            throw malformed("the metadata names no route: the first routing tag is empty");
         }
         return length;
     }
@@ -158,7 +158,8 @@ final class RouteTable {
         if (length != wanted.length) {
             return false;
         }
-        for (int i = length - 1; i >= 0; i--) { // routes tend to differ at the end
+        // Compare from the last byte, because many route names share a prefix.
+        for (int i = length - 1; i >= 0; i--) {
             if (bytes.getByte(at + i) != wanted[i]) {
                 return false;
             }

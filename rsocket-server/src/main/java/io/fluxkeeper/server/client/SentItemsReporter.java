@@ -14,8 +14,8 @@ import java.util.function.LongConsumer;
  */
 final class SentItemsReporter {
     /**
-     * Sent bytes are reported to the replica only once they add up to this amount. Waiting cannot stall a stream,
-     * because the replica allows every connection twice this amount of unreported bytes.
+     * The minimum number of sent bytes that is worth reporting to the replica. Delaying smaller reports cannot stall a
+     * stream, because the replica lets each connection have twice this many unreported bytes.
      */
     private static final int REPORT_BYTES_MIN = ItemSize.ALLOWANCE_BYTES / 2;
 
@@ -85,7 +85,9 @@ final class SentItemsReporter {
         }
     }
 
-    /** Whether the unreported items are large enough to need a report to the replica once they have been sent. */
+    /**
+     * Whether enough bytes of watch items are outstanding that the replica must be notified when they have been sent.
+     */
     boolean isWaiting() {
         return outstanding >= REPORT_BYTES_MIN;
     }

@@ -13,7 +13,7 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
     private final ConnectionServices connection;
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
-    /** A rejection that occurred before RSocket subscribed. */
+    /** The error to deliver if the request was rejected before RSocket subscribed; otherwise null. */
     private @Nullable ServerReply early;
 
     private boolean done;

@@ -56,7 +56,8 @@ final class TraceMetadata {
         if (!payload.hasMetadata()) {
             return null;
         }
-        ByteBuf metadata = payload.metadata(); // avoids a slice, because this runs for every request
+        // Read by index instead of allocating a slice, because this code runs for every request.
+        ByteBuf metadata = payload.metadata();
         int end = metadata.writerIndex();
         for (int at = metadata.readerIndex(); at < end; ) {
             int type = metadata.getUnsignedByte(at);

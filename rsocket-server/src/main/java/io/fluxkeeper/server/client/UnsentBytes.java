@@ -25,7 +25,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** The approximate memory that a queued frame uses in addition to its content, for buffers and queue slots. */
     static final int FRAME_OVERHEAD_BYTES = 1024;
 
-    /** Callbacks for crossing the watermarks. */
+    /** Receives notifications when a connection's unsent bytes cross a threshold. */
     interface Watermarks {
         /**
          * Called when the connection becomes congested or stops being congested. Runs on the event loop or on the
@@ -87,14 +87,19 @@ final class UnsentBytes extends ChannelDuplexHandler {
         }
     }
 
-    /** Counts items that are on their way to the event loop. Called on the replica thread. */
+    /**
+     * Adds watch items to the count of unsent bytes as soon as the replica emits them. Called on the replica thread.
+     */
     void emitted(long bytes) {
         if (queued.addAndGet(bytes) > limits.streamBytesHigh() && !congested) {
             setCongested(true);
         }
     }
 
-    /** Stops counting items that have been encoded, because they now count as frames. Called on the event loop. */
+    /**
+     * Subtracts encoded watch items from the unsent bytes, because their frames are now counted instead. Called on the
+     * event loop.
+     */
     void encoded(long bytes) {
         queued.addAndGet(-bytes);
         checkWatermarks();
@@ -113,10 +118,10 @@ final class UnsentBytes extends ChannelDuplexHandler {
     }
 
     /**
-     * Queues an empty buffer as a marker, and checks the watermarks again when the marker has been written. Netty
-     * signals a drained backlog only if the backlog exceeded Netty's own watermark. Many small frames can exceed our
-     * watermarks but not Netty's, because we count a larger overhead per frame. Without the marker, streams would then
-     * stay paused until the next write.
+     * Arranges for the watermarks to be checked again when the queued data has been sent. To detect that moment, this
+     * method queues an empty buffer as a marker. Netty's writability event is not enough: this class counts more
+     * overhead per frame than Netty does, so many small frames can pause the streams without ever making the channel
+     * unwritable.
      */
     private void watchForDrain(ChannelHandlerContext context) {
         if (!drainWatchPending && (congested || full || items != null && items.isWaiting())) {
@@ -125,7 +130,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
                 drainWatchPending = false;
                 checkWatermarks();
                 ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-                if (pending != null && !pending.isEmpty()) { // otherwise the next write() queues a new marker
+                // Keep watching while Netty has unsent data. If its buffer is empty, the next write() resumes watching.
+                if (pending != null && !pending.isEmpty()) {
                     watchForDrain(context);
                     context.flush();
                 }
@@ -134,8 +140,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
     }
 
     /**
-     * Checks this class's watermarks again. Netty's watermarks (32 and 64 KiB) are much lower, so when the channel
-     * becomes writable again, the congestion may have ended too.
+     * Checks whether the connection is still congested. Netty reports the channel as writable when its buffer falls
+     * below 32 KiB. That is far below this class's watermarks, so the congestion may have ended.
      */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {

@@ -53,7 +53,7 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
         /** The heap that the watcher uses per stream. */
         int streamBytes();
 
-        /** The memory overhead of an item on its way to the socket. */
+        /** The bytes of memory that each watch item needs, in addition to its content, while it waits to be sent. */
         int itemBytes();
     }
 

@@ -47,8 +47,9 @@ public final class ConfigText {
             text.new FileReader(source, environment).readSection("", root);
         }
         if (text.values.isEmpty()) {
-            // An empty file is almost certainly a mistake, such as a failed mount or an unrendered template.
-            throw new ConfigException("config: " + source + " is empty: it sets no key. Correct it, or omit --config");
+            // An empty file is almost certainly a mistake, caused for example by a failed mount or an unrendered
+            // template.
+            throw new ConfigException("config: " + source + " is empty; add settings to the file, or omit --config");
         }
         return text;
     }

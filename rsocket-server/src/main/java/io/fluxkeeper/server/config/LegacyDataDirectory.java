@@ -36,8 +36,8 @@ final class LegacyDataDirectory {
             return configured;
         }
         LOG.warn(
-                "using the data directory {}, as earlier versions did with this configuration; to use {} instead,"
-                        + " stop the peer and rename the directory",
+                "using the data directory {}, because earlier versions read the configured path that way."
+                        + " To switch to the configured path, stop the peer and rename that directory to {}",
                 Path.of(legacyName).toAbsolutePath(),
                 configured.toAbsolutePath());
         return Path.of(legacyName);

@@ -134,8 +134,8 @@ final class LiteralYaml {
     }
 
     /**
-     * Builds the exception for a syntax error. If the file has a tab indent or a no-break space, the message names that
-     * line, because the parser would blame a later line.
+     * Builds the exception for a syntax error. If a line is indented with a tab or contains a non-breaking space, the
+     * message names that line. The parser's own error would point to a later line.
      */
     private static ConfigException malformed(JsonProcessingException malformed, String yaml, String source) {
         String reason = reason(malformed);

@@ -2,11 +2,11 @@ package io.fluxkeeper.server.config;
 
 /** Which thread the replica runs on. */
 public enum ReplicaThreading {
-    /** {@link #SHARED} on two processors or fewer, otherwise {@link #OWN}. */
+    /** {@link #SHARED} if the JVM has at most two CPUs, otherwise {@link #OWN}. */
     AUTO,
-    /** A dedicated thread, so that a long batch does not delay network I/O. */
+    /** The replica runs on a dedicated thread, so that a long batch does not delay network I/O. */
     OWN,
-    /** An event loop's thread, which saves context switches. */
+    /** The replica shares the thread of a network event loop, which saves context switches. */
     SHARED;
 
     static ReplicaThreading of(String text) {

@@ -240,7 +240,7 @@ public record ServerConfig(
         long needed = (long) bytes * MemoryBudgets.HEAP_PER_REQUEST_BYTE;
         if (needed > MemoryBudgets.ofThisJvm().heap()) {
             throw new ConfigException(key.name() + ": requests of " + bytes + " bytes need a heap of more than "
-                    + (needed >> 20) + " MiB; use a smaller size, or give every peer a larger heap (-Xmx)");
+                    + (needed >> 20) + " MiB; lower this limit, or give every peer a larger heap (-Xmx)");
         }
         return bytes;
     }
@@ -286,7 +286,8 @@ public record ServerConfig(
         long direct = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("MaxDirectMemorySize")
                 .getValue());
-        return ReplicaConfig.Bounds.answerShare(direct == 0 ? heap : Math.min(heap, direct)); // 0 = heap size
+        // If MaxDirectMemorySize is 0, the JVM limits direct memory to the heap size.
+        return ReplicaConfig.Bounds.answerShare(direct == 0 ? heap : Math.min(heap, direct));
     }
 
     /**

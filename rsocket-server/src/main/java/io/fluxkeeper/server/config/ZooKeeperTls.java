@@ -20,7 +20,7 @@ public record ZooKeeperTls(
         if (clients == TlsUse.OFF && (port >= 0 || clientPort != TlsUse.OFF)) {
             throw new ConfigException(
                     (port >= 0 ? ConfigKey.ZOOKEEPER_SECURE_PORT : ConfigKey.ZOOKEEPER_PORT_TLS).name()
-                            + " needs TLS for clients; set tls.clients to \"required\" or \"both\"");
+                            + " needs TLS, but TLS is off for clients; set tls.clients to \"required\" or \"both\"");
         }
         return new ZooKeeperTls(
                 clientPort,

@@ -29,8 +29,8 @@ public final class Admission {
     private static final int IDENTITY_OVERHEAD_BYTES = 64;
 
     /**
-     * The bytes for identities that {@link #RSOCKET_CONNECTION_BYTES} and {@link #ZOOKEEPER_CONNECTION_BYTES} already
-     * include. This is enough for an ordinary client. Only the bytes beyond this size are charged separately.
+     * The memory for a client's identities that is already included in {@link #RSOCKET_CONNECTION_BYTES} and {@link
+     * #ZOOKEEPER_CONNECTION_BYTES}. An ordinary client needs no more. Only the excess is charged separately.
      */
     private static final int INCLUDED_IDENTITY_BYTES = 512;
 
@@ -115,10 +115,10 @@ public final class Admission {
         }
         int perAddressMax = limits.connectionsPerAddressMax();
         if (perAddressMax > 0 && own.connections + connections > perAddressMax) {
-            return "this address has reached its limit of " + perAddressMax + " connections to this peer";
+            return "the client's IP address has reached its limit of " + perAddressMax + " connections to this peer";
         }
         if (!FairShare.admits(bytesMax, total.bytes, own.bytes, bytes)) {
-            return "the memory for connections is used up (" + total.connections + " connections take " + total.bytes
+            return "the memory for connections is used up (" + total.connections + " connections use " + total.bytes
                     + " of " + bytesMax + " bytes); try another peer, or give this peer a larger heap";
         }
         add(address, 0, connections, bytes);

@@ -126,8 +126,9 @@ public final class Authenticator {
                     "a credential for the authentication scheme 'user' must be NAME:PASSWORD or NAME:TOKEN"));
         } else if (!mayCarryCredentials(connection.channel())) {
             then.accept(
-                    AuthErrors.noAuth("this connection is not encrypted, so users can authenticate from the peer's own"
-                            + " machine only; connect with TLS, or set access.plain in the peer's configuration"));
+                    AuthErrors.noAuth("this connection is not encrypted. Without TLS, users can log in only from the"
+                            + " peer's own machine; connect with TLS,"
+                            + " or set access.plain in the peer's configuration"));
         } else {
             accounts.startWatching();
             new AuthAttempt(connection, text.substring(0, colon), text.substring(colon + 1), acceptsPassword, then)
@@ -189,7 +190,7 @@ public final class Authenticator {
                         check(reply);
                     } else { // do not trust the account: before users were supported, any client could write it
                         then.accept(AuthErrors.noAuth("users require semantics version " + SemanticsVersion.USERS
-                                + ", which this ensemble does not have yet; upgrade all peers first"));
+                                + ", but this ensemble still runs an older version; upgrade all peers first"));
                     }
                 });
             }
@@ -203,7 +204,7 @@ public final class Authenticator {
                 try {
                     account = Account.of(data.data());
                 } catch (IllegalArgumentException unreadable) {
-                    LOG.warn("the account of {} cannot be read: {}", user, unreadable.getMessage());
+                    LOG.warn("the account of user {} cannot be read: {}", user, unreadable.getMessage());
                 }
             }
             Credential byPassword = new Credential(user, created, null, reply.zxid());
@@ -241,7 +242,8 @@ public final class Authenticator {
         }
 
         private void succeed(Credential credential) {
-            if (accounts.isRevoked(credential)) { // revoked since the account was read
+            // The credential may have been revoked since the account was read.
+            if (accounts.isRevoked(credential)) {
                 reject();
             } else if (!connection.identities().add(credential)) {
                 then.accept(

@@ -25,7 +25,7 @@ public final class PartialFrameBudget {
         this.max = max;
     }
 
-    /** The bytes currently counted. */
+    /** The total bytes buffered for the incomplete frames of all connections. */
     public long counted() {
         return bytes.get();
     }
@@ -124,7 +124,8 @@ public final class PartialFrameBudget {
         }
 
         private void evict(long frameNumber) {
-            if (frame == frameNumber) { // otherwise the frame has completed in the meantime
+            if (frame == frameNumber) {
+                // Close the connection only if the same frame is still incomplete.
                 close("this peer is out of memory for incomplete frames, and this connection's frame is the oldest");
                 channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER); // lets the decoder discard its buffer
             }

@@ -17,7 +17,7 @@ public final class ReplicaInputQueue {
     /** The delay before a held input is offered again. The replica handles thousands of inputs in that time. */
     private static final long RETRY_MILLIS = 2;
 
-    /** An input that waits for room in the mailbox. Its value may change until the mailbox accepts it. */
+    /** An input that waits for room in the mailbox. The input may be updated while it waits. */
     public interface Waiting {
         /** The input's current value. */
         ReplicaInput input();
@@ -61,7 +61,8 @@ public final class ReplicaInputQueue {
     }
 
     /**
-     * Reports the close of the connection, after all of its requests.
+     * Tells the replica that the connection has closed. The notification is queued behind all of the connection's
+     * requests.
      *
      * @param dropped runs when the replica has dropped the connection's requests
      */

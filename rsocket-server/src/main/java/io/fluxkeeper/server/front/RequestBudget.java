@@ -55,13 +55,13 @@ public final class RequestBudget {
         this.sweptNanos = new AtomicLong(nanoTime.getAsLong() - SWEEP_NANOS);
     }
 
-    /** The bytes that connections have borrowed. */
+    /** The total bytes that connections have borrowed from the shared budget. */
     public long counted() {
         return borrowed.get();
     }
 
     /**
-     * Creates the share of a new connection.
+     * Creates a new connection's share of the budget.
      *
      * @param close closes the connection with a reason; called on the channel's event loop
      */
@@ -109,7 +109,7 @@ public final class RequestBudget {
         private final Channel channel;
         private final Consumer<String> close;
 
-        /** The cost of the connection's pending requests. */
+        /** The estimated memory of the connection's pending requests, in bytes. */
         private long held;
 
         /**
@@ -203,8 +203,8 @@ public final class RequestBudget {
         }
 
         /**
-         * Closes this share. The replica drops the requests of a closed connection without answering them, except for
-         * writes with a cxid.
+         * Closes this connection's share of the budget. The replica drops the requests of a closed connection without
+         * answering them, except for writes with a cxid.
          *
          * @return an action that releases the memory of the dropped requests; run it once, on any thread, after the
          *     replica has dropped them
@@ -235,9 +235,9 @@ public final class RequestBudget {
         private void evict() {
             open.remove(this);
             channel.eventLoop()
-                    .execute(
-                            () -> close.accept(
-                                    "this connection does not read its replies, and other clients need the memory that its requests hold"));
+                    .execute(() ->
+                            close.accept("this client does not read its replies, and other clients need the memory"
+                                    + " that its requests hold"));
         }
     }
 }

@@ -90,7 +90,8 @@ final class RevocationWatcher implements FrontStream {
     boolean isRevoked(Credential credential) {
         Zxid at = currentAsOf;
         if (at == null || credential.verifiedAt().isAfter(at)) {
-            return false; // the cache is too old to tell; the watch will report any later removal
+            // The cache is older than the credential. The watch will report any later removal.
+            return false;
         }
         CachedAccount known = byName.get(credential.user());
         return known == null || !known.has(credential);

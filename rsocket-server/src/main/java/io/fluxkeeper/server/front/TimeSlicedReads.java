@@ -22,7 +22,7 @@ public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     static final int READ_BYTES_MIN = 512;
 
-    /** Netty's default for sockets. */
+    /** The maximum number of consecutive reads from one connection. The value is Netty's default for sockets. */
     private static final int READS_PER_TURN_MAX = 16;
 
     private final LongSupplier nanoTime;

@@ -114,11 +114,12 @@ public final class UnreadResponses {
         private boolean sampling;
 
         /**
-         * The identity hash of the first queued frame at the last sample. A change shows that the client is reading.
+         * The identity hash of the first queued frame when the backlog was last sampled. If a different frame is first
+         * at the next sample, the client is reading.
          */
         private int headIdentity;
 
-        /** The bytes of the first queued frame that had been sent at the last sample. */
+        /** How many bytes of the first queued frame had been sent when the backlog was last sampled. */
         private long headProgress;
 
         Meter(Channel channel, LongSupplier backlog) {
@@ -214,7 +215,7 @@ public final class UnreadResponses {
          */
         private void evict() {
             log.log("Closing the connection of " + channel.remoteAddress() + ": the client has not read " + charged
-                    + " bytes, and all unread responses exceed " + max + " bytes");
+                    + " bytes, and the unread responses of all clients exceed " + max + " bytes");
             end();
             channel.eventLoop().execute(() -> {
                 ChannelFuture unused = channel.close();

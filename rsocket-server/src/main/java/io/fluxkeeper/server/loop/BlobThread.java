@@ -46,7 +46,7 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
                 () -> damage.count(BlobCondition.DAMAGED));
         meters.gauge(
                 "fluxkeeper.values.lost",
-                "Damaged large values that no reachable peer has",
+                "Damaged large values with no intact copy on any reachable peer",
                 () -> damage.count(BlobCondition.LOST));
         meters.counter(
                 "fluxkeeper.values.repaired",
@@ -79,8 +79,8 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
         execute(() -> {
             lost.names().forEach(values.damage()::markLostIfDamaged);
             LOG.error(
-                    "No reachable peer has an intact copy of {}. Start the peers that are down; otherwise set or delete"
-                            + " these znodes, or recover them from a backup",
+                    "No reachable peer has an intact copy of {}. Start the peers that are down. If none has a"
+                            + " copy, set or delete these znodes, or recover them from a backup",
                     lost.description());
         });
     }

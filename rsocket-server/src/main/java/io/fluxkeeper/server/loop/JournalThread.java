@@ -62,7 +62,8 @@ public final class JournalThread implements WorkerThread.Work {
 
     private final AtomicInteger waiting = new AtomicInteger();
     /**
-     * The next trim position; a newer request replaces an older one. Set by the replica thread, consumed by this one.
+     * The zxid up to which the journal should be trimmed next. A newer request replaces an older one. Set by the
+     * replica thread, consumed by the journal thread.
      */
     private final AtomicReference<@Nullable Zxid> trim = new AtomicReference<>();
     /** The last transaction known to be committed. Written by the replica thread. */
@@ -129,7 +130,7 @@ public final class JournalThread implements WorkerThread.Work {
         return longAppends;
     }
 
-    /** Allows the deletion of segments that hold nothing after {@code zxid}. */
+    /** Allows the journal to delete the segments whose entries are all at or before {@code zxid}. */
     public void trim(Zxid zxid) {
         trim.set(zxid);
         thread.wake();

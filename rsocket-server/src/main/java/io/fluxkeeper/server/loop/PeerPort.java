@@ -6,7 +6,7 @@ import java.util.SortedMap;
 
 /** The replica's output to other peers. Called on the replica thread; must not block or throw. */
 public interface PeerPort {
-    /** Queues the frame for its link; a link whose queue exceeds its limit is closed instead. */
+    /** Queues the frame on its peer link. If the link's queue is over its limit, closes the link instead. */
     void send(ReplicaEffect.SendFrame frame);
 
     void disconnect(PeerId peer, long link, String reason);
@@ -27,6 +27,6 @@ public interface PeerPort {
      */
     void stateTransfer(ReplicaEffect.StateTransfer effect);
 
-    /** Fetches copies of damaged blobs from a linked peer. Never called on a port without links. */
+    /** Fetches intact copies of damaged blobs from a linked peer. Never called if this peer has no peer links. */
     default void fetchValues(ReplicaEffect.FetchBlobs effect) {}
 }

@@ -7,7 +7,10 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import java.util.List;
 
-/** Notifies the host of the replica's events. Called on the replica thread; must not block or throw. */
+/**
+ * Receives a replica's events on behalf of the peer that runs the replica. Called on the replica thread; must not block
+ * or throw.
+ */
 public interface ReplicaListener {
     void statusChanged(Effect.Status status);
 

@@ -128,7 +128,8 @@ public final class ReplicaLoop {
             return;
         }
         scheduled.set(false);
-        if (!mailbox.isEmpty()) { // an input that arrived while scheduled was still true did not wake the loop
+        if (!mailbox.isEmpty()) {
+            // Wake the loop again: inputs that arrived while the scheduled flag was set did not wake it.
             wakeUp();
         }
     }

@@ -44,7 +44,7 @@ public final class ReplicaMailbox implements Mailbox {
     private final QueueLane live;
     private final LogLane log = new LogLane();
     private final ClientLane clients;
-    /** The source of client inputs that belong to no connection. */
+    /** The placeholder source for client inputs that do not come from a connection. */
     private final ClientSource unattached = new ClientSource();
 
     private final Lane[] lanes;
@@ -206,7 +206,10 @@ public final class ReplicaMailbox implements Mailbox {
     private abstract static class Lane {
         final AtomicInteger size = new AtomicInteger();
         final AtomicLong refused = new AtomicLong();
-        /** Inputs that must be handled before this batch may end. Confined to the replica thread. */
+        /**
+         * The number of this lane's inputs that must be handled before the current batch may end. Confined to the
+         * replica thread.
+         */
         int required;
 
         int size() {
@@ -361,7 +364,10 @@ public final class ReplicaMailbox implements Mailbox {
         private final ConcurrentLinkedQueue<LogFrame> queue = new ConcurrentLinkedQueue<>();
         /** The frame being served, or null between frames. Confined to the replica thread. */
         private @Nullable LogFrame current;
-        /** The callbacks of the frames handled in this batch. The links' flow control limits their number. */
+        /**
+         * The callbacks of the frames handled in this batch. Flow control on the peer links bounds the size of this
+         * list.
+         */
         private final List<Runnable> handled = new ArrayList<>();
 
         void put(LogFrame frame) {

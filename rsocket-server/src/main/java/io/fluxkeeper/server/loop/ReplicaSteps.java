@@ -5,7 +5,10 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.util.List;
 
-/** The steps that the loop runs: a {@link Replica}, or a stub in tests. Called only on the replica thread. */
+/**
+ * The replica operations that {@link ReplicaLoop} calls. Backed by a {@link Replica}, or by a stub in tests. Called
+ * only on the replica thread.
+ */
 public interface ReplicaSteps {
     void handle(ReplicaInput input, long nowMillis, List<ReplicaEffect> effects);
 

@@ -26,7 +26,7 @@ public interface StoreTasks {
         /**
          * Runs on the store thread.
          *
-         * @param inUse the current store; a task that pins a version of it must also close the pin
+         * @param inUse the current store; a task that pins a version of the store must also release that version
          * @param files all state files in the data directory
          * @throws IOException if the current store has failed, which stops the peer; a task must catch any failure that
          *     it can handle itself

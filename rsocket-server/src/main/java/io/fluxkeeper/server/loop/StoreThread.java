@@ -67,13 +67,13 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     private StateStore store;
     private boolean failed;
-    /** Whether a checkpoint is needed, either for new changes or because another commit would reclaim space. */
+    /** Whether a checkpoint is needed, either to persist new changes or to reclaim space in the state file. */
     private boolean uncommitted;
 
     private long commitAtNanos;
     private long lastCommitNanos;
 
-    /** The journal size of the transactions since the last checkpoint. */
+    /** The journal bytes taken up by the transactions since the last checkpoint. */
     private long loggedBytes;
 
     /** The number of znode rows staged since the last checkpoint. */
@@ -92,7 +92,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         this.files = files;
         this.mailbox = mailbox;
         this.settings = settings;
-        this.uncommitted = store.uncommittedBytes() > 0; // recovery has replayed the committed entries
+        // The store may already hold uncommitted changes, because startup recovery replays the journal.
+        this.uncommitted = store.uncommittedBytes() > 0;
         this.commitAtNanos = System.nanoTime();
         this.commits = meters.timer("fluxkeeper.store.commit", "Time to write and fsync a checkpoint");
         meters.gauge("fluxkeeper.store.waiting", "Changes waiting to be applied to the store", waitingChanges::get);
@@ -237,8 +238,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         boolean overflows = store.uncommittedBytes() + pendingDelta.bytes() > settings.commitBytes()
                 || stagedZnodes + pendingDelta.znodes() > pendingDelta.delta().rowsMax();
         if (uncommitted && overflows) {
-            // Commit early to keep commits small: each holds its pages in the heap, and is written through a single
-            // buffer of limited size.
+            // Commit early to keep commits small. A commit holds all its pages on the heap, and is written through a
+            // single buffer of limited size.
             commit();
         }
         store.stage(pendingDelta.delta());
@@ -361,8 +362,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /**
      * When to write checkpoints, and when to signal back-pressure.
      *
-     * @param commitBytes the limit on uncommitted bytes, which triggers a checkpoint; they are held on the heap, so the
-     *     default is a share of it
+     * @param commitBytes the size of uncommitted changes that triggers a checkpoint. These changes are held in memory,
+     *     so the default is a share of the heap
      * @param commitInterval the time from the first uncommitted change to a checkpoint; up to ten times longer if
      *     checkpoints are slow
      * @param changesMax the number of queued changes at which back-pressure is signalled to the replica

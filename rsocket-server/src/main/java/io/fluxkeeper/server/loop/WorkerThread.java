@@ -24,7 +24,7 @@ public final class WorkerThread {
     private final AtomicInteger state = new AtomicInteger(RUNNING);
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    /** Set once, by {@link #stop}. */
+    /** Whether {@link #stop} has been called. */
     private volatile boolean stopping;
 
     public WorkerThread(String name, Work work, PeerFailure failure) {
@@ -60,7 +60,8 @@ public final class WorkerThread {
         try {
             boolean last;
             do {
-                state.set(RUNNING); // must precede the read of stopping, or a wake-up from stop() could be lost
+                // Set the state before reading the stopping flag, or a wake-up from stop() could be lost.
+                state.set(RUNNING);
                 last = stopping;
                 long parkNanos = work.runOnce();
                 if (!last && parkNanos > 0) {

@@ -60,12 +60,13 @@ final class ExportReport {
         lines.add("not exported: TLS, SASL, access.required and access.super; set their equivalents in zoo.cfg");
         if (foreignAclCount > 0) {
             lines.add("warning: " + foreignAclCount + " znodes have ACL entries that match nobody in ZooKeeper; add"
-                    + " digest, sasl or x509 entries and take another backup. The first are:");
+                    + " digest, sasl or x509 entries and take another backup. Affected znodes include:");
             lines.addAll(foreignAcls);
         }
         long nested = quotas.stream().filter(this::isBelowQuota).count();
         if (nested > 0) {
-            lines.add("warning: " + nested + " quotas are nested in others; ZooKeeper applies only the closest");
+            lines.add("warning: " + nested + " quotas are nested in other quotas; ZooKeeper applies only the"
+                    + " closest quota above a znode");
         }
         if (!state.enforcesAcls()) {
             lines.add("warning: this ensemble did not enforce ACLs; ZooKeeper does, unless zoo.cfg has skipACL=yes");

@@ -117,7 +117,7 @@ public final class ImportZooKeeperCommand extends Tool {
         // Add 1 to the factor, because the usable heap can be a little smaller than -Xmx.
         long heap = Math.max(ReplicaConfig.Bounds.heapFor(tree), request * (MemoryBudgets.HEAP_PER_REQUEST_BYTE + 1));
         console.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx" + mebibytes(heap)
-                + "m, and more for the tree to grow");
+                + "m, plus room for the tree to grow");
         if (conversion.largest.exceedsDefault()) {
             console.println("set zookeeper.requestBytesMax to at least " + request + ", so that clients can rewrite "
                     + conversion.largest.path());

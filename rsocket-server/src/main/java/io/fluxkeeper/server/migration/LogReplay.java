@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies ZooKeeper's transaction logs to a snapshot, and checks that they continue it without a gap. */
 final class LogReplay {
-    private static final int MAGIC = 0x5a4b4c47; // ZKLG
+    // "ZKLG" in ASCII
+    private static final int MAGIC = 0x5a4b4c47;
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final ZooKeeperTree tree;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotFile {
     static final String PREFIX = "snapshot.";
 
-    private static final int MAGIC = 0x5a4b534e; // ZKSN
+    // "ZKSN" in ASCII
+    private static final int MAGIC = 0x5a4b534e;
     private static final long DATABASE_ID = -1;
     private static final long OPEN_ACL = -1;
 
@@ -79,7 +80,7 @@ final class SnapshotFile {
         private final Map<List<Acl>, Long> aclIds = new HashMap<>();
         private final DataOutputStream out;
 
-        /** @param acls the ACLs of all znodes that will be written, except the open one */
+        /** @param acls the ACLs of all znodes that will be written, except the open ACL (world:anyone) */
         Writer(OutputStream to, Set<List<Acl>> acls) throws IOException {
             out = new DataOutputStream(new CheckedOutputStream(to, sum));
             out.writeInt(MAGIC);

@@ -92,7 +92,7 @@ final class ZooKeeperData {
             possibleLoss("there is no transaction log in " + logDir + ", so the latest writes would be missing");
         } else if (!Files.isSameFile(dataDir, logDir)
                 && newestZxid(files(dataDir, LOG), LOG) >= newestZxid(logs, LOG)) {
-            possibleLoss(dataDir + " has transaction logs too, and those in " + logDir + " are no newer");
+            possibleLoss(dataDir + " has transaction logs too, and the logs in " + logDir + " are no newer");
         }
         // There may be no snapshot: ZooKeeper 3.4 writes its first one only after snapCount transactions.
         ZooKeeperTree tree = snapshot == null ? new ZooKeeperTree() : snapshot;

@@ -49,8 +49,8 @@ public final class ZooKeeperExport {
     private final ExportReport report = new ExportReport();
 
     /**
-     * The zxid from which ZooKeeper continues. It is in a later epoch than the backup, because clients may have seen
-     * newer zxids, and cannot connect to a server that is behind them.
+     * The zxid from which ZooKeeper continues. Its epoch is later than the backup's, because clients may have seen
+     * zxids newer than the backup. ZooKeeper rejects a client that has seen a newer zxid than the server has.
      */
     private final long zxid;
 

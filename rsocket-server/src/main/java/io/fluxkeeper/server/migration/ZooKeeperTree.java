@@ -176,7 +176,8 @@ final class ZooKeeperTree {
     private void create(String path, ZooKeeperZnode created, int parentCreates) {
         ZooKeeperZnode parent = znodes.get(parentOf(path));
         if (parent == null) {
-            return; // the fuzzy snapshot already reflects the parent's later deletion
+            // The parent was deleted later, and the fuzzy snapshot already reflects that deletion.
+            return;
         }
         int creates = parentCreates == -1 ? parent.creates + 1 : parentCreates;
         if (creates > parent.creates) {
@@ -188,7 +189,8 @@ final class ZooKeeperTree {
 
     /**
      * Deletes the znode and advances its parent's pzxid. The parent is updated even if the znode is already missing,
-     * because a fuzzy snapshot may have copied the parent before the deletion and its children after.
+     * because a fuzzy snapshot may have captured the parent before the deletion, but the parent's children after the
+     * deletion.
      */
     private void delete(String path, long zxid) {
         znodes.remove(path);

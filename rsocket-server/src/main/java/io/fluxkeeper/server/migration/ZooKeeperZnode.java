@@ -17,8 +17,8 @@ final class ZooKeeperZnode {
     byte @Nullable [] data;
 
     /**
-     * Null for the open ACL. Empty if the snapshot refers to an ACL that is missing from its ACL table; replaying the
-     * log may fill it in.
+     * The znode's ACL. Null for the open ACL. Empty if the snapshot refers to an ACL that is missing from its ACL
+     * table; replaying the log may fill it in.
      */
     @Nullable List<Acl> acl;
 

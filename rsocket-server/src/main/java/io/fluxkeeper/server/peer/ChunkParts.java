@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * and a single row may be larger than any frame.
  */
 final class ChunkParts {
-    /** Maximum size of a part. Small, so that little data is in flight on a slow link. */
+    /**
+     * The maximum size of one part of a snapshot chunk. Parts are small, so that little data is in flight on a slow
+     * link.
+     */
     static final int PART_BYTES_MAX = 128 << 10;
 
     /**

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
  * after a grace period. A rejection by the other peer is logged immediately.
  */
 final class DialFailureLog {
-    /** Long enough for a peer to start, even on a slow machine. */
+    /**
+     * How long another peer may be unreachable before that is logged. Long enough for a peer to start, even on a slow
+     * machine.
+     */
     static final Duration STARTUP_GRACE = Duration.ofSeconds(20);
 
     private @Nullable Long silentSince;

@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  * holds {@link #MARK}, the total length, and the next bytes of the message.
  */
 final class LongMessages {
-    /** The largest configurable request size, plus the overhead of a log entry. */
+    /** The maximum size of a peer message: the largest configurable request size, plus the overhead of a log entry. */
     static final int BYTES_MAX = 80 << 20;
 
-    /** The first four bytes of every part. No ordinary message starts with them. */
+    /**
+     * The first four bytes of every frame that carries part of a long message. No ordinary message starts with these
+     * bytes.
+     */
     private static final int MARK = 0xff46_4b50;
 
     private byte @Nullable [] whole;

@@ -69,9 +69,9 @@ final class PeerDialer {
     private boolean stopped;
 
     /**
-     * Creates a dialler for the slot's peer.
+     * Creates a dialler for the remote peer of the given {@link PeerSlot}.
      *
-     * @param addresses peer addresses, looked up for each attempt; must contain the slot's peer
+     * @param addresses peer addresses, looked up for each attempt; must contain that peer
      */
     PeerDialer(
             PeerLinksConfig config,

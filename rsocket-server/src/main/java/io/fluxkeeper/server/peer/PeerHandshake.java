@@ -24,7 +24,7 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
     /** Must be raised whenever the peer protocol changes. */
     static final int VERSION = 1;
 
-    /** A longer handshake is rejected without being parsed. */
+    /** The maximum size of a handshake. A longer one is rejected without being parsed. */
     static final int BYTES_MAX = 256;
 
     private static final int MAGIC = 0x464b5031;

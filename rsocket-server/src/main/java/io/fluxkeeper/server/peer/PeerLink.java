@@ -68,14 +68,17 @@ final class PeerLink implements LiveConnection.Listener {
 
     private final Sinks.Empty<Void> onClosed = Sinks.empty();
 
-    // Written by the replica thread, read by the loop.
+    // These fields pass work from the replica thread to the event loop.
     private final Queue<SendFrame> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inboxFrames = new AtomicInteger();
     private final AtomicInteger handledLogFrames = new AtomicInteger();
     private final AtomicInteger wakeups = new AtomicInteger();
     /** The link's number, or 0 until the link is up. Written under the {@link PeerSlot}'s lock. */
     private volatile long number;
-    /** The other peer's versions, known by the time both lanes are open. Also read under the slot's lock. */
+    /**
+     * The other peer's versions, known once both lanes are open. Volatile, because the {@link PeerSlot} may read them
+     * on another event loop.
+     */
     private volatile PeerVersions remoteVersions = PeerVersions.FIRST;
     /** Whether the link is closed. Also read by the replica thread, so that it can drop frames for a closed link. */
     private volatile boolean closed;
@@ -91,7 +94,8 @@ final class PeerLink implements LiveConnection.Listener {
     /**
      * Creates a link in the connecting state.
      *
-     * @param whenClosed called once with the close reason, on the event loop, after the slot has been notified
+     * @param whenClosed called once with the close reason, on the event loop, after the {@link PeerSlot} has been
+     *     notified
      */
     PeerLink(
             Shared shared,
@@ -126,7 +130,7 @@ final class PeerLink implements LiveConnection.Listener {
         return remoteVersions;
     }
 
-    /** The versions that this side sends in each lane's hello. */
+    /** The supported versions that this peer announces in the first (hello) frame of each {@link LaneStream}. */
     PeerVersions localVersions() {
         return shared.versions.ours();
     }
@@ -148,7 +152,10 @@ final class PeerLink implements LiveConnection.Listener {
         return closed;
     }
 
-    /** Starts the link on the accepting side. The dialler will open the lanes. */
+    /**
+     * Starts the link on the side that accepted the connection. The dialling peer will open the two message streams
+     * (lanes).
+     */
     void accept(RSocket requester) {
         rsocket = requester;
         requester.onClose().subscribe(nothing -> {}, error -> close(reasonOf(error)), () -> close("connection closed"));
@@ -173,7 +180,7 @@ final class PeerLink implements LiveConnection.Listener {
         close(why);
     }
 
-    /** Called when a lane's hello has arrived. */
+    /** Called when the other peer's first (hello) frame has arrived on the stream. */
     void opened(LaneStream stream) {
         boolean isLog = stream.lane() == Lane.LOG;
         if (closed || (isLog ? logLane : liveLane) != null) {
@@ -186,8 +193,8 @@ final class PeerLink implements LiveConnection.Listener {
             liveLane = stream;
         }
         if (logLane != null && liveLane != null) {
-            // Notify the slot before replying to the last hello. The other peer considers the link up once it has that
-            // reply, which must not happen if the slot rejects the link.
+            // Notify the PeerSlot before replying to the last hello. The reply tells the other peer that the link is
+            // up, so it must not be sent if the PeerSlot rejects the link.
             slot.established(this);
         }
         stream.flush();
@@ -201,7 +208,7 @@ final class PeerLink implements LiveConnection.Listener {
         return logLane != null && liveLane != null;
     }
 
-    /** Marks the link as up and starts the flow of messages. Called by the slot, on any event loop. */
+    /** Marks the link as up and starts the flow of messages. Called by the {@link PeerSlot}, on any event loop. */
     void up(long linkNumber) {
         number = linkNumber;
         onLoop(() -> {
@@ -247,8 +254,8 @@ final class PeerLink implements LiveConnection.Listener {
 
     private void returnCredit() {
         if (handledLogFrames.get() >= LaneStream.LOG_PREFETCH / 2 && !closed && logLane != null) {
-            // Return the credit for all handled frames. The replica wakes this loop only when the count is exactly
-            // LOG_CREDIT_DUE, so any remainder might never be returned.
+            // Grant flow-control credit for all handled frames. The replica wakes this event loop only when the count
+            // is exactly LOG_CREDIT_DUE, so credit that is held back now might never be granted.
             logLane.request(handledLogFrames.getAndSet(0));
         }
     }
@@ -320,8 +327,8 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /**
-     * Passes the messages of a frame other than the hello to the replica. The link reports LinkDown on this same event
-     * loop, so the replica is never handed a message of this link after LinkDown.
+     * Decodes a frame and passes its messages to the replica. Not called for hello frames. LinkDown is reported on the
+     * same event loop, so the replica never receives a message from this link after LinkDown.
      */
     void received(LaneStream stream, BinaryReader in) {
         if (closed) {
@@ -449,7 +456,7 @@ final class PeerLink implements LiveConnection.Listener {
         }
     }
 
-    /** Returns a reader of a copy of the data, so that the payload can be released. */
+    /** Copies the payload's data and returns a reader for the copy, so that the payload can be released. */
     static BinaryReader reader(Payload payload) {
         ByteBuf data = payload.sliceData();
         byte[] copy = new byte[data.readableBytes()];
@@ -482,7 +489,10 @@ final class PeerLink implements LiveConnection.Listener {
         }
     }
 
-    /** Why the other peer refused TLS, or null. Netty reports this just after it has closed the connection. */
+    /**
+     * Returns why the other peer rejected the TLS handshake, or null if no rejection is known. Netty reports the reason
+     * only after closing the connection.
+     */
     @Nullable String tlsRefusal() {
         return tlsRefusal;
     }

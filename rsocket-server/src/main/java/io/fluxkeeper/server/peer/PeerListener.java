@@ -171,7 +171,9 @@ final class PeerListener {
         PeerLink current = slot.current();
         long ours = foreign.ensembleId();
         if (handshake.isForeign(ours)) {
-            if (current == null) { // if a link is up, the real peer is connected, and this caller only shares its id
+            if (current == null) {
+                // Report the caller only if no link is up. Otherwise the real peer is connected, and the caller merely
+                // uses the same id.
                 foreign.recordForeign(slot.peer(), handshake.ensembleId());
                 slot.reportForeignEnsemble(handshake.ensembleId());
             }
@@ -186,9 +188,10 @@ final class PeerListener {
     }
 
     /**
-     * Notifies the replica when an unknown peer from another ensemble claims this peer as a member by dialling it. A
-     * claim can make this peer stop serving, so it must be hard to forge. If this peer has data and uses TLS, the
-     * report therefore counts as a claim only when the caller's certificate matches the caller's address.
+     * Notifies the replica that an unknown peer from another ensemble has dialled this peer. Dialling amounts to a
+     * claim that this peer belongs to the caller's ensemble. Such a claim can make this peer stop serving, so it must
+     * be hard to forge. If this peer has data and uses TLS, the claim counts only when the caller's certificate matches
+     * the caller's address.
      *
      * @return whether the caller was reported to the replica
      */

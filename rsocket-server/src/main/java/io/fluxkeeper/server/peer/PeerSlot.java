@@ -31,7 +31,7 @@ final class PeerSlot {
     private boolean stopped;
 
     /**
-     * Creates a slot with no link.
+     * Creates the {@code PeerSlot} for one remote peer, initially without a link.
      *
      * @param lastLink the last link number that this process assigned, shared by all slots
      * @param whenUp called when a link comes up, before the mailbox is notified
@@ -143,7 +143,8 @@ final class PeerSlot {
             return;
         }
         successor = null;
-        // Links to several peers may come up concurrently. The replica must see them in the order of their numbers.
+        // Links to several peers may come up concurrently. The lock ensures that the replica learns of them in
+        // link-number order.
         synchronized (lastLink) {
             long number = lastLink.incrementAndGet();
             next.up(number);

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
  * @param semanticsMax the newest semantics version that the peer can execute
  */
 record PeerVersions(int protocolMin, int protocolMax, int semanticsMax) {
-    /** The versions of a peer that does not state any. */
+    /** The versions assumed for a peer that does not announce its versions. */
     static final PeerVersions FIRST = new PeerVersions(1, 1, SemanticsVersion.FOUNDING);
 
     private static final int MAGIC = 0x464b5056;

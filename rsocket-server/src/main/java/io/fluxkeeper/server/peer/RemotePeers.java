@@ -72,7 +72,7 @@ final class RemotePeers {
         config.ensemble().others().forEach(this::add);
     }
 
-    /** Null if the peer is not in the set. */
+    /** Returns the {@link PeerSlot} of a remote peer, or null if this peer keeps no link to that peer. */
     @Nullable PeerSlot slot(PeerId peer) {
         RemotePeer remotePeer = remotePeers.get(peer);
         return remotePeer == null ? null : remotePeer.slot;

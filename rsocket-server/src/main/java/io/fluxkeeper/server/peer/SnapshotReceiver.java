@@ -41,7 +41,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     private @Nullable Subscription subscription;
     private @Nullable TransferTimeout deadline;
     private final SnapshotWindow window = new SnapshotWindow();
-    /** Parts that have been requested but not processed yet. */
+    /** The number of snapshot parts (frames) that have been requested but not processed yet. */
     private int inFlight;
 
     // Confined to the store thread.

@@ -36,7 +36,7 @@ import reactor.core.scheduler.Schedulers;
  * progress.
  */
 final class SnapshotSender {
-    /** The target size of a chunk. A single larger row makes a larger chunk. */
+    /** The target size of a snapshot chunk. A chunk exceeds this size if a single row does. */
     static final int CHUNK_BYTES = 256 << 10;
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
@@ -181,7 +181,7 @@ final class SnapshotSender {
         private final Effect.PinSnapshot wanted;
         private final StateStore.Pin pin;
         private @Nullable TransferTimeout deadline;
-        /** Null until the follower starts to fetch the snapshot. */
+        /** The snapshot's remaining chunks. Null until the follower starts to fetch the snapshot. */
         private @Nullable Iterator<StateChunk> chunks;
         /** The chunk that has been partly sent, if any. */
         private ChunkParts.@Nullable Outgoing currentChunk;

@@ -14,7 +14,10 @@ final class SnapshotWindow {
     static final int PARTS_MAX = 64;
     static final int PARTS_FIRST = 16;
 
-    /** The time within which the link should deliver all parts in flight: a fifth of the default heartbeat timeout. */
+    /**
+     * The target time for delivering all snapshot parts that are in flight. It is a fifth of the default heartbeat
+     * timeout.
+     */
     private static final long IN_FLIGHT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /**
@@ -27,7 +30,7 @@ final class SnapshotWindow {
     private long lastNanos;
 
     /**
-     * Records the arrival of a part.
+     * Records the arrival of a snapshot part (one frame).
      *
      * @param nanos the arrival time, from System.nanoTime
      */
@@ -39,7 +42,7 @@ final class SnapshotWindow {
         arrivals++;
     }
 
-    /** The number of parts that may be in flight now. */
+    /** The number of snapshot parts (frames) that may be in flight now. */
     int parts() {
         if (arrivals <= gaps.length) {
             return PARTS_FIRST;

@@ -16,7 +16,8 @@ public final class AuditFile {
     private AuditFile() {}
 
     /**
-     * Sets the properties. They take effect with {@link ProcessLogging#reload}, which opens the file.
+     * Sets the system properties for the audit log. They take effect when {@link ProcessLogging#reload} opens the audit
+     * file.
      *
      * @param data the peer's data directory
      */

@@ -22,7 +22,8 @@ public final class DataOverride {
     private DataOverride() {}
 
     /**
-     * Checks that the flag does not hide this peer's data.
+     * Checks that {@code --data} does not point to an empty directory while this peer's data is in the configured
+     * directory.
      *
      * @param inFile the data directory named in the configuration file
      * @throws ConfigException if that directory has this peer's data and the flag's directory has none
@@ -33,7 +34,8 @@ public final class DataOverride {
         }
         String advice = "To use " + inFile
                 + ", remove --data from the command (with systemd, remove it from ExecStart and"
-                + " add the directory to ReadWritePaths). To use " + config.data() + ", remove data: from the file";
+                + " add the directory to ReadWritePaths). To use " + config.data() + ", remove the 'data' key"
+                + " from the configuration file";
         if (!hasData(config.data())) {
             throw new ConfigException("data: --data points to " + config.data()
                     + ", which has no data, but the configuration file points to " + inFile + ", which does. "

@@ -87,13 +87,14 @@ public final class Flags {
 
     @Option(
             names = "--accept-loss",
-            description = "Unsafe recovery: accept the loss of committed writes. Use only if no quorum is intact.")
+            description =
+                    "Unsafe recovery: accept the loss of committed writes. Use only if no quorum has" + " intact data.")
     boolean acceptLoss;
 
     @Option(
             names = "--found",
             paramLabel = "IDS",
-            description = "Peers that bootstrap a new ensemble, at least a majority, for example 1,2; default all.")
+            description = "Peers that bootstrap a new ensemble, for example 1,2. Must be a majority; default all.")
     @Nullable String found;
 
     @Option(names = "--version", versionHelp = true, description = "Print the version.")

@@ -40,8 +40,8 @@ public final class RepairThread implements WorkerThread.Work {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /**
-     * The number of checks that must find no leader before a repair starts. If an election finishes in that time, the
-     * leader sends a snapshot, which is a simpler way to repair this peer.
+     * A repair starts only after this many periodic checks have found no leader. If a leader is elected in the
+     * meantime, it sends a snapshot, which is a simpler way to repair this peer.
      */
     private static final int LEADERLESS_CHECKS = 2;
     /**
@@ -50,7 +50,7 @@ public final class RepairThread implements WorkerThread.Work {
      * ensemble.
      */
     private static final int ABSENT_PEER_CHECKS = 10;
-    /** The number of periodic checks between two searches for deleted files. */
+    /** The repair thread looks for deleted files once per this many periodic checks. */
     private static final int FILE_CHECKS = 5;
     /**
      * The maximum number of checks to skip between two repair attempts. The pause doubles after each failed attempt,
@@ -189,7 +189,8 @@ public final class RepairThread implements WorkerThread.Work {
             return false;
         }
         LOG.warn(
-                "peer {}: Restarting to write deleted files again: {}. Exclude the data directory from cleanup jobs",
+                "peer {}: Files were deleted from the data directory: {}. Restarting to recreate them. Exclude"
+                        + " the data directory from cleanup jobs",
                 directory.self(),
                 String.join(", ", deleted));
         restart(null);
@@ -264,7 +265,7 @@ public final class RepairThread implements WorkerThread.Work {
             LOG.warn("peer {}: Restarting to replace the damaged state file; check this peer's disk", directory.self());
             restart(null);
         } else {
-            warnOnce("The damaged rows of the state file are not intact at any other peer. Keep this peer running, and"
+            warnOnce("No other peer has an intact copy of the state file's damaged rows. Keep this peer running, and"
                     + " save the tree, which is intact in memory, with `fluxkeeper export`");
         }
     }

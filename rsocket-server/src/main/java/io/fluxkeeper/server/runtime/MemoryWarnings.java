@@ -14,7 +14,7 @@ final class MemoryWarnings {
 
     private MemoryWarnings() {}
 
-    /** @param treeBytesMax 0 for no limit */
+    /** @param treeBytesMax the tree's size limit, or 0 for no limit */
     static List<String> of(long treeBytes, long treeBytesMax) {
         List<String> warnings = new ArrayList<>();
         long heap = MemoryBudgets.ofThisJvm().heap();

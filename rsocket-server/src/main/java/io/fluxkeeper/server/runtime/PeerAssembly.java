@@ -116,10 +116,10 @@ public final class PeerAssembly implements PeerComponents {
     /** The event loops of the peer and client ports; disposed of last, when the data directory is released. */
     private final LoopResources loops = Loops.create("fluxkeeper-io", eventLoops());
 
-    /** Opened before the other components; null if the admin port is disabled. */
+    /** The admin port, or null if it is disabled. Opened before the other components. */
     private @Nullable AdminPort admin;
 
-    /** Shared by the replica and the client port; set when the replica is opened. */
+    /** The memory budget for watches, shared by the replica and the client port. Set when the replica is opened. */
     private @Nullable WatchBudget watchBudget;
 
     /** Whether the recovered state had a member list at startup; set when the replica is opened. */
@@ -223,7 +223,7 @@ public final class PeerAssembly implements PeerComponents {
             throw new StartException(
                     "The data directory " + config.data() + " belongs to an ensemble of several peers, and"
                             + " --ensemble is missing. Start this peer with --ensemble, and keep the directory. If the others are"
-                            + " permanently lost, start it once with --accept-loss.");
+                            + " permanently lost, start this peer once with --accept-loss.");
         }
     }
 
@@ -245,8 +245,9 @@ public final class PeerAssembly implements PeerComponents {
     }
 
     /**
-     * Returns the id of this run of the peer. The id is built from the clock and a random number. A counter on disk
-     * would start again when the data directory is wiped, and would then repeat earlier ids.
+     * Returns a new incarnation id, which identifies this start of the peer. The id is built from the clock and a
+     * random number. A counter on disk would start again when the data directory is wiped, and would then repeat
+     * earlier ids.
      */
     private static long incarnation() {
         return System.currentTimeMillis() << INCARNATION_RANDOM_BITS
@@ -328,13 +329,15 @@ public final class PeerAssembly implements PeerComponents {
     private static AtomicBroadcast broadcast(
             ServerConfig config, Ensemble ensemble, SortedSet<PeerId> founders, RecoveredLog log) {
         SecureRandom random = new SecureRandom();
-        long freshEnsembleId = random.nextLong() >>> 1 | 1; // positive and odd
+        // The id is positive: the shift clears the sign bit, and setting the lowest bit rules out 0.
+        long freshEnsembleId = random.nextLong() >>> 1 | 1;
         if (config.consensus() == Algorithm.MULTI_PAXOS) {
             PaxosLimits limits = PaxosLimits.DEFAULT.withHistory(
                     config.historyEntriesKept(),
                     MemoryBudgets.ofThisJvm().history(),
                     MemoryBudgets.ofThisJvm().historyDuringTransfer());
-            RandomGenerator waits = new SplittableRandom(random.nextLong()); // a SecureRandom may block
+            // Do not pass the SecureRandom itself, because it may block.
+            RandomGenerator waits = new SplittableRandom(random.nextLong());
             return new MultiPaxos(ensemble, paxosTiming(config), log, limits, founders, freshEnsembleId, waits);
         }
         ZabLimits limits = ZabLimits.DEFAULT.withHistory(

@@ -51,10 +51,13 @@ public interface PeerComponents {
     /** Creates the executor that runs the replica. */
     ReplicaExecutor replicaExecutor(ServerConfig config, PeerFailure failure);
 
-    /** Listens for other peers and dials them. Blocks until it listens; called after {@link #open}. */
+    /**
+     * Opens the peer port and starts dialling the other peers. Blocks until the port is bound. Called after {@link
+     * #open}.
+     */
     Peers peers(Host host) throws Exception;
 
-    /** Listens for clients. Blocks until it listens; called last. */
+    /** Opens the client ports, and blocks until they are bound. Called after all other components have been created. */
     Clients clients(Host host) throws Exception;
 
     /**
@@ -63,7 +66,7 @@ public interface PeerComponents {
      * @param committed the last transaction known to be committed
      * @param applied the last transaction applied to the state
      * @param ensembleId 0 if this peer does not know it yet
-     * @param incarnation identifies this run; higher than that of any earlier run of this peer
+     * @param incarnation identifies this start of the peer; increases with every start
      * @param note a warning for the operator about the recovery; empty if there is none
      * @param lock closed last; releases the data directory
      */

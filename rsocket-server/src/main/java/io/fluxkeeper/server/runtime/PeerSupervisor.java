@@ -85,8 +85,8 @@ public final class PeerSupervisor {
         try {
             countRestart();
             if (repaired != null && !repaired.install(JournalSettings.DEFAULT)) {
-                LOG.warn(
-                        "The repair was not installed because the data directory changed meanwhile. Starting without it");
+                LOG.warn("The repair was not installed because the data directory changed during the repair."
+                        + " Starting without the repair");
             }
             RunningPeer next = peers.get();
             next.start();

@@ -71,24 +71,24 @@ public final class RunningPeer implements ReplicaListener {
     private final @Nullable ObservationRegistry observations;
     /** The observers of client requests. Written by the starting thread before the replica runs. */
     private volatile RequestObservers requestObservers = RequestObservers.NONE;
-    /** Null if the admin port is disabled. */
+    /** The Prometheus exporter, or null if the admin port is disabled. */
     private final @Nullable PrometheusExporter metrics;
 
     private final Runnable onHeapExhausted;
 
     /** The close actions of the open components, newest first. Guarded by itself. */
     private final Deque<CloseAction> closeActions = new ArrayDeque<>();
-    /** Set by the first stop, kill or failure. */
+    /** Whether the peer has begun to stop. Set by the first stop, kill or failure. */
     private final AtomicBoolean ending = new AtomicBoolean();
     /** The failure that stopped the peer, if any. Written before {@link #ending}, by the thread that detects it. */
     private volatile @Nullable RuntimeException failure;
-    /** Set before {@link #ending} if the peer is stopping for a restart. */
+    /** The requested restart, or null if there is none. Written before {@link #ending} is set. */
     private volatile @Nullable Restart restart;
 
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
     private final CompletableFuture<Void> readyToStop = new CompletableFuture<>();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    /** Written by the replica thread, read by any thread. */
+    /** This peer's latest status. Written by the replica thread, read by any thread. */
     private volatile PeerStatus status;
     /** The bound addresses, or null until {@link #start} has bound them. Written by the starting thread. */
     private volatile @Nullable Addresses addresses;
@@ -267,7 +267,7 @@ public final class RunningPeer implements ReplicaListener {
                 () -> status.applied().epoch());
         meters.gauge(
                 "fluxkeeper.zxid.counter",
-                "Counter of the last transaction applied",
+                "Counter component of the last applied zxid",
                 () -> status.applied().counter());
         meters.gauge("fluxkeeper.znodes", "Znodes in the tree", size::znodes);
         meters.gauge("fluxkeeper.tree.bytes", "Estimated heap used by the tree", size::treeBytes);
@@ -281,7 +281,7 @@ public final class RunningPeer implements ReplicaListener {
         meters.gauge("fluxkeeper.quotas.exceeded", "Paths that exceed a soft quota limit", size::quotasExceeded);
         meters.counter(
                 "fluxkeeper.states.differ",
-                "Times this leader saw peers' states differ, with no quorum to show which is right",
+                "State mismatches that this leader found where no quorum agreed on the correct state",
                 differences::sum);
         meters.counter(
                 "fluxkeeper.access.would.refuse",
@@ -573,7 +573,7 @@ public final class RunningPeer implements ReplicaListener {
         CompletableFuture<Void> close(boolean crash);
     }
 
-    /** Null unless the peer stopped for a restart. */
+    /** Returns the restart request, or null unless the peer stopped in order to restart. */
     @Nullable Restart requestedRestart() {
         return restart;
     }

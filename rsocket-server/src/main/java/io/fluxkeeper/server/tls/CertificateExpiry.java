@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 final class CertificateExpiry {
     private static final String METER = "fluxkeeper.certificate.expiry.timestamp.seconds";
     private static final String DESCRIPTION =
-            "Earliest expiry in the certificate file, or latest expiry in the CA file";
+            "Certificate expiry time: the earliest one for a certificate file, the latest one for a CA file";
     private static final String FILE = "file";
 
     private CertificateExpiry() {}

@@ -29,7 +29,7 @@ public final class PeerTls implements AutoCloseable {
     }
 
     /**
-     * Creates the TLS setup for peer links, which checks its files for changes every few seconds.
+     * Creates the TLS setup for peer links. The certificate files are checked for changes every few seconds.
      *
      * @param files must include the CAs of all peers' certificates
      * @param plainAllowed whether links without TLS are allowed too, while an ensemble migrates to TLS

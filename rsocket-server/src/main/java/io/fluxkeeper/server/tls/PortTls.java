@@ -69,7 +69,7 @@ public final class PortTls implements AutoCloseable {
     }
 
     /**
-     * Creates the TLS setup for a port, which checks its files for changes every few seconds.
+     * Creates the TLS setup for a port. The certificate files are checked for changes every few seconds.
      *
      * @param plainAllowed whether clients may also connect without TLS
      * @param certificatesRequired whether TLS clients must present a certificate
@@ -81,7 +81,7 @@ public final class PortTls implements AutoCloseable {
     }
 
     /**
-     * Builds the TLS with which this peer connects to client ports; null if TLS is off.
+     * Builds the TLS client settings that this peer uses to connect to client ports. Returns null if TLS is off.
      *
      * @param own whether this peer connects to its own port. If so, it trusts only its own certificate, which need not
      *     name the listen address or come from the clients' CA

@@ -51,13 +51,13 @@ final class AdminPortOptions {
     @Option(
             names = "--context",
             paramLabel = "NAME",
-            description = "Use the credentials and TLS options of this context.")
+            description = "Use the credentials and TLS options of this saved CLI context.")
     private @Nullable String contextName;
 
     @Option(
             names = "--auth",
             paramLabel = "user:NAME:TOKEN",
-            description = "A token of a user in access.super. Default: FLUXKEEPER_AUTH")
+            description = "The token of a user listed in access.super. Default: FLUXKEEPER_AUTH")
     private @Nullable String auth;
 
     @Option(
@@ -172,7 +172,7 @@ final class AdminPortOptions {
         return serverName == null ? context.get("server-name") : serverName;
     }
 
-    /** Returns null for a connection without TLS. */
+    /** Returns the TLS files to connect with, or null for a connection without TLS. */
     private @Nullable TlsFiles tlsFiles() {
         Path trusted = file("ca", ca);
         Path own = file("cert", certificate);
@@ -197,7 +197,8 @@ final class AdminPortOptions {
             return Files.readString(file).strip();
         }
         if (auth != null && !auth.isEmpty() && !auth.startsWith(Context.USER)) {
-            throw new IllegalArgumentException("--auth must be user:NAME:TOKEN: the admin port accepts no passwords");
+            throw new IllegalArgumentException(
+                    "--auth must be user:NAME:TOKEN: the admin port does not" + " accept passwords");
         }
         String credential = Objects.requireNonNullElse(
                 auth == null ? context.credential(System.getenv()) : auth, variable(Context.AUTH));

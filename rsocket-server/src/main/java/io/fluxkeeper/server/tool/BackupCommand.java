@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         usageHelpWidth = 120,
         description = {
             "Writes the whole state of a running ensemble to a file, without downtime.",
-            "`fluxkeeper server restore FILE` creates a new ensemble from it.",
+            "`fluxkeeper server restore FILE` creates a new ensemble from that file.",
             ""
         },
         footer = {"", "Exit codes: 0 done, 1 refused or damaged, 2 wrong usage, 3 peer unreachable."})
@@ -102,7 +102,7 @@ final class BackupCommand extends Tool {
                     ? status
                     : new ObjectMapper().readTree(body).path("error").asText(status);
         } catch (JsonProcessingException notOurs) {
-            return status + "; is it the admin port of a peer?";
+            return status + "; check that --admin is the admin port of a peer";
         }
     }
 }

@@ -19,7 +19,7 @@ record BackupFile(Path path) implements Restoration.Source {
             throw new IOException(path + " is a directory, not a backup; pass a file written by `fluxkeeper backup`");
         }
         if (Files.exists(path) && !Files.isRegularFile(path)) {
-            throw new IOException(path + " must be a regular file: a backup is read twice, first to check it");
+            throw new IOException(path + " must be a regular file, because the backup is read twice");
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES)) {
             return new BackupReader(in).read(consumer);

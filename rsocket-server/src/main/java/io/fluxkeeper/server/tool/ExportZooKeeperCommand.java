@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         usageHelpWidth = 120,
         description = {
-            "Writes a data directory that ZooKeeper 3.9 starts from,",
+            "Converts a backup into a data directory for ZooKeeper 3.9,",
             "and reports what is not exported and which settings ZooKeeper needs.",
             ""
         },

@@ -37,8 +37,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         usageHelpWidth = 120,
         description = {
-            "Reads the data directory of a stopped peer, or a copy. Prints its membership and the last transactions",
-            "in its journal: zxid, time, peer, identities, operations and outcome, but never znode data.",
+            "Reads the data directory of a stopped peer, or a copy. Prints the membership and the last transactions",
+            "in the journal: zxid, time, peer, identities, operations and outcome, but never znode data.",
             ""
         })
 public final class InspectCommand extends StoppedPeerTool {

@@ -46,14 +46,14 @@ final class Outcomes {
         this.oldest = oldest;
     }
 
-    /** Creates the lookup for a journal that starts with the ensemble's first transaction. */
+    /** Creates the outcome lookup for a journal that starts with the ensemble's first transaction. */
     static Outcomes fromTheBeginning() {
         return new Outcomes(new StateMachine(), Map.of(), Zxid.ZERO);
     }
 
     /**
-     * Creates the lookup for a journal whose first entry follows {@code base}. The state in the store must include all
-     * transactions up to {@code base}.
+     * Creates the outcome lookup for a journal whose first entry follows {@code base}. The state in the store must
+     * include all transactions up to {@code base}.
      */
     static Outcomes around(StateStore store, Zxid base) throws IOException {
         StateMachine.Loader loader = StateMachine.loader();

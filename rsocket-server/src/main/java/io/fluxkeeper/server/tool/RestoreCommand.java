@@ -69,8 +69,9 @@ public final class RestoreCommand extends Tool {
                     + " now with --consensus=" + config.consensus()
                     + (config.isAlone()
                             ? ""
-                            : ", and the others with empty data directories or restored from the same backup")
-                    + ". To use the other consensus algorithm, empty the directory and restore again with a"
+                            : ". Then start the other peers; their data directories must be empty or restored"
+                                    + " from the same backup")
+                    + ". To use the other consensus algorithm, empty the data directory and restore again with a"
                     + " different --consensus";
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);

@@ -48,7 +48,8 @@ abstract class StoppedPeerTool extends Tool {
         try (Closeable lock =
                 Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // no lock file means no running peer
             if (lock == null) {
-                throw new IOException("a peer is running on " + directory + ": stop it, or copy the directory");
+                throw new IOException("a peer is running on " + directory + ": stop the peer, or run this"
+                        + " command on a copy of the directory");
             }
             run(files, peer, out);
         }

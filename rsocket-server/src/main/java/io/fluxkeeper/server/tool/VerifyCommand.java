@@ -29,8 +29,10 @@ final class VerifyCommand extends StoppedPeerTool {
                 out.println(result.part() + ": " + (result.intact() ? "ok" : "DAMAGED") + ": " + result.detail()));
         if (!results.stream().allMatch(DirectoryCheck.Result::intact)) {
             throw new IOException("The data of peer " + peer
-                    + " is damaged. Start the peer while the others run: it repairs itself, or says what to do."
-                    + " A single peer has no other copy, and reports at startup what can be recovered");
+                    + " is damaged. Start the peer while the other peers are running: it repairs itself, or"
+                    + " logs what to do."
+                    + " In a single-peer ensemble there is no other copy, so the peer reports at startup what"
+                    + " can be recovered");
         }
     }
 }

@@ -91,7 +91,7 @@ final class InMemoryEnsemble {
         return peers.values().stream().allMatch(node -> node.status().serving());
     }
 
-    /** Null if there is no serving leader. */
+    /** Returns the leader's id, or null if no leader is serving. */
     @Nullable PeerId leader() {
         return peers.values().stream()
                 .filter(node -> node.status().serving() && node.status().role() == Role.LEADING)
@@ -160,7 +160,7 @@ final class InMemoryEnsemble {
         throw new IllegalStateException("the warm-up replicas did not become idle within " + ROUNDS_MAX + " rounds");
     }
 
-    /** A replica with a minimal host that performs its effects. */
+    /** A replica, together with the minimal code needed to perform its effects. */
     private final class InMemoryPeer {
         private final PeerId id;
         private final Replica replica;

@@ -80,7 +80,8 @@ public final class JvmWarmup {
     private void tickUntil(String goal, BooleanSupplier reached) {
         for (int tick = 0; !reached.getAsBoolean(); tick++) {
             if (tick == TICKS_MAX) {
-                throw new IllegalStateException("warm-up step not reached within " + TICKS_MAX + " ticks: " + goal);
+                throw new IllegalStateException(
+                        "a warm-up step did not" + " complete within " + TICKS_MAX + " ticks: " + goal);
             }
             ensemble.tick();
         }

@@ -64,8 +64,8 @@ final class ConfigZnode implements Disposable {
     private int attempts;
 
     /**
-     * The current members, or null while the ensemble has no member list other than the peers' startup configuration.
-     * While this is null, no other peer's entry is removed from the znode, because an absent peer may still return.
+     * The current members, or null if membership is still defined only by the peers' startup configuration. While this
+     * field is null, the entries of other peers stay in the znode, because an absent peer may still return.
      */
     private @Nullable Set<PeerId> members;
 
@@ -74,7 +74,7 @@ final class ConfigZnode implements Disposable {
     private volatile boolean disposed;
 
     /**
-     * Creates the maintainer for one peer.
+     * Creates the task that keeps one peer's entry in {@code /zookeeper/config} up to date.
      *
      * @param address the address to advertise, or null to leave this peer unlisted
      */

@@ -161,7 +161,10 @@ final class EventQueue implements UnsentEvents.Backlog {
         return bytesInFlight < CHUNK_BYTES;
     }
 
-    /** Writes the next response or chunk, and returns the number of bytes to count against {@link #TURN_BYTES}. */
+    /**
+     * Writes the next response or chunk of events, and returns the number of bytes to count against {@link
+     * #TURN_BYTES}.
+     */
     private int writeHead() {
         if (entries.element() instanceof Events events) {
             return writeChunk(events);

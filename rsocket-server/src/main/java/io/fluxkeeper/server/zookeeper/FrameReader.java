@@ -21,11 +21,11 @@ final class FrameReader extends ByteToMessageDecoder {
 
     private static final int LENGTH_BYTES = 4;
 
-    /** Decides when frames are admitted. */
+    /** Applies back-pressure by deciding when each frame may be passed on to the connection's handler. */
     interface Gate {
         /**
-         * Whether the next frame may be passed on now. After returning false, the gate must call
-         * {@link FrameReader#resume} when it is ready.
+         * Whether the next frame may be passed on now. After returning false, the implementation must call {@link
+         * FrameReader#resume} when it is ready.
          *
          * @param in holds the frame at {@code offset}, after its length prefix; must not be modified
          */
@@ -42,7 +42,7 @@ final class FrameReader extends ByteToMessageDecoder {
     private boolean firstFrameRead;
     private boolean reading;
 
-    /** Whether a complete frame is waiting to be admitted. */
+    /** Whether a complete frame is buffered because the {@link Gate} has not admitted it yet. */
     private boolean frameWaiting;
 
     /**
@@ -74,7 +74,7 @@ final class FrameReader extends ByteToMessageDecoder {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
         if (message != Unpooled.EMPTY_BUFFER && !ctx.channel().config().isAutoRead()) {
-            readingToEnd = true; // with auto-read off, Netty reads only after the client has closed its side
+            readingToEnd = true; // input arrived with auto-read off, so the client has half-closed
             ctx.channel().config().setAutoRead(true);
         }
         reading = true;
@@ -109,7 +109,7 @@ final class FrameReader extends ByteToMessageDecoder {
         }
     }
 
-    /** Offers a waiting frame to the gate again, because the gate may admit it now. */
+    /** Asks the {@link Gate} again whether the waiting frame may be passed on. */
     void resume() {
         ChannelHandlerContext ctx = context;
         if (frameWaiting && !reading && ctx != null) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The HTTP commands of ZooKeeper's AdminServer, for Helm charts and probes written for ZooKeeper. They return the
- * figures of the four-letter words, under ZooKeeper's names.
+ * The HTTP commands of ZooKeeper's AdminServer, for Helm charts and probes written for ZooKeeper. The commands return
+ * the same statistics as the four-letter words, with ZooKeeper's field names.
  */
 public final class HttpCommands {
     /** Maps each of ZooKeeper's command names and aliases to the primary name. */

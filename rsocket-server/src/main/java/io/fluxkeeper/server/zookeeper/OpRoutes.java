@@ -20,7 +20,7 @@ final class OpRoutes {
 
     private OpRoutes() {}
 
-    /** The route index under which {@link RequestTimers} records the request. */
+    /** Returns the index of the {@link RequestTimers} timer that records this request's latency. */
     static int index(PendingZooKeeperRequest request) {
         int operation = request.operation();
         if (request.request() instanceof FifoRequest.Connect) {

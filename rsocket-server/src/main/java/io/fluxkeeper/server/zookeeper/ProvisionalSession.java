@@ -54,8 +54,8 @@ final class ProvisionalSession {
     private boolean resolved;
 
     /**
-     * A deferred task that notifies the replica of the closed connection. If the session is still being opened, the
-     * task waits for the replica's reply, because that reply contains the id needed to close the session.
+     * The task that notifies the replica that the connection has closed. While the session is still being opened, the
+     * task is held here until the replica replies, because closing the session requires the id in that reply.
      */
     private @Nullable Runnable heldDisconnect;
 
@@ -95,8 +95,8 @@ final class ProvisionalSession {
     }
 
     /**
-     * Runs {@code connect} if this peer has room for another provisional session. Otherwise retries until there is
-     * room, or until the setup timeout closes the connection.
+     * Runs {@code connect} if this peer is below its limit on provisional sessions. Otherwise retries until it is, or
+     * until the connection is closed for taking too long to open a session.
      */
     private void admit(long sessionsMax, Runnable connect) {
         if (resolved) {
@@ -159,9 +159,9 @@ final class ProvisionalSession {
     }
 
     /**
-     * Closes the session, and retries until that succeeds. The client may have moved the session to another connection
-     * to keep it alive. This method therefore first attaches the session to an internal connection, and then sends the
-     * close request on that connection.
+     * Closes the session, and retries until that succeeds. The client may have resumed the session on another
+     * connection, so this method first takes the session over on an internal connection, and sends the close request
+     * there.
      */
     private void close(ServerReply.SessionOpened opened) {
         evictable = false;

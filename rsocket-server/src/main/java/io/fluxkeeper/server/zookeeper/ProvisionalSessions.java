@@ -14,8 +14,8 @@ import java.util.Set;
  */
 final class ProvisionalSessions {
     /**
-     * The limit on provisional sessions per peer is {@code sessionsMax} divided by this number. Even if all peers of a
-     * seven-peer ensemble reach that limit, an eighth of the sessions remains for authenticated clients.
+     * The limit on provisional sessions per peer is {@code sessionsMax} divided by this number. Even if seven peers all
+     * reach their limit, an eighth of {@code sessionsMax} is left for authenticated clients.
      */
     private static final int SHARE_DIVISOR = 8;
 
@@ -25,8 +25,8 @@ final class ProvisionalSessions {
     private int count;
 
     /**
-     * Adds the session and returns true if the limit allows. Otherwise returns false, and makes room for a retry: it
-     * finds the client address with the most provisional sessions, and evicts that address's oldest evictable session.
+     * Adds the session and returns true if this peer is below its limit. Otherwise returns false and tries to make room
+     * for a retry, by evicting the oldest evictable session of the client address with the most provisional sessions.
      */
     boolean tryAdd(ProvisionalSession session, long sessionsMax) {
         Optional<ProvisionalSession> victim;

@@ -118,7 +118,7 @@ final class ReplyEncoder {
     /**
      * Encodes the response to a request.
      *
-     * @param applied all watch events up to this zxid have been sent to the client
+     * @param applied the zxid for the response header; the client has been sent all watch events up to it
      */
     ByteBuf answer(PendingZooKeeperRequest requested, ServerReply reply, Zxid applied) {
         long size = ResponseSize.counted(reply);
@@ -206,7 +206,7 @@ final class ReplyEncoder {
         }
     }
 
-    /** Writes only the user name of a digest identity, never its hash. */
+    /** Writes the client's identities. For a digest identity, it writes the user name but never the password hash. */
     private static void writeIdentities(ByteBuf out, List<Identity> identities) {
         out.writeInt(identities.size());
         for (Identity identity : identities) {

@@ -111,7 +111,7 @@ final class ResponseWriter {
         return events.isEmpty() ? channel.write(frame) : events.addResponse(frame);
     }
 
-    /** Schedules one flush for all output of the replica's current batch. */
+    /** Schedules a single flush after the current batch of responses and events has been written. */
     private void flushLater() {
         if (!unflushed) {
             unflushed = true;

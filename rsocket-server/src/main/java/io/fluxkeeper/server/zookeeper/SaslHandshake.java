@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives a client's SASL authentication on its connection's event loop. No input is read until a token has been
- * answered, so the requests that follow it run with the authenticated identity.
+ * Drives a client's SASL authentication on the connection's event loop. The connection reads no input until each token
+ * has been answered, so that later requests run with the authenticated identity.
  */
 final class SaslHandshake {
     private static final Logger LOG = LoggerFactory.getLogger(SaslHandshake.class);

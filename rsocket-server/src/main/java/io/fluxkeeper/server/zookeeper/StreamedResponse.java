@@ -18,8 +18,8 @@ abstract class StreamedResponse {
     private static final int STEP_BYTES = 32 << 10;
 
     /**
-     * The maximum number of names or partial counts that one step reads from the tree snapshot. Each costs about as
-     * much as reading one page of the tree.
+     * The maximum number of elements that one call of {@link #step} reads from the tree snapshot. An element is a name
+     * or a subtotal of a count, and costs about as much as reading one page of the tree.
      */
     private static final int STEP_ELEMENTS = 512;
 

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frame counts and response latencies. A connection's instance is updated on its event loop, and may be read by any
- * thread.
+ * Frame counts and response latencies. Each connection updates its own instance on its event loop. Any thread may read
+ * the values.
  */
 final class TrafficStats {
     private static final long MILLI = 1_000_000;

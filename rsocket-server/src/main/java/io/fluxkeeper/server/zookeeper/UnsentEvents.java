@@ -36,7 +36,7 @@ final class UnsentEvents {
 
     /**
      * The connection that is being closed to free memory, if any. No other connection is evicted until this one has
-     * released its events, because that may free enough.
+     * released its events, because a second eviction may then be unnecessary.
      */
     private @Nullable Backlog evicted;
 
@@ -48,8 +48,8 @@ final class UnsentEvents {
     }
 
     /**
-     * Charges events that could not be sent immediately to the memory limit. The caller must call {@link #enforce}
-     * afterwards.
+     * Counts events against the memory limit because they could not be sent immediately. The caller must call {@link
+     * #enforce} afterwards.
      *
      * @return the sequence number of these events, which increases with each call
      */

@@ -10,7 +10,10 @@ import io.fluxkeeper.server.audit.ConnectionAudit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the outcomes of one ZooKeeper connection's requests to the audit log. Confined to its event loop. */
+/**
+ * Writes the outcomes of one ZooKeeper connection's requests to the audit log. Used only on the connection's event
+ * loop.
+ */
 final class ZooKeeperAudit extends ConnectionAudit<PendingZooKeeperRequest> {
     private final ZooKeeperConnection connection;
 
@@ -19,7 +22,7 @@ final class ZooKeeperAudit extends ConnectionAudit<PendingZooKeeperRequest> {
         this.connection = connection;
     }
 
-    /** Audits a frame that could not be decoded, which closes the connection. */
+    /** Writes an audit entry for a frame that could not be decoded. Such a frame causes the connection to close. */
     void malformed() {
         trail.done("zookeeper.other", "", ErrorCode.MALFORMED.name());
     }

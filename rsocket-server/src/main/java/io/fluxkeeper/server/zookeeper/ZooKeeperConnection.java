@@ -45,8 +45,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
     /**
-     * The maximum number of pending requests per connection. It is below the number of writes that a session may have
-     * in flight, so a connection stays within that limit even if all of its requests are writes.
+     * The maximum number of pending requests per connection. This is lower than a session's limit on writes in flight,
+     * so a connection cannot exceed the session's limit even if it sends only writes.
      */
     static final int REQUESTS_MAX = 1_000;
 
@@ -106,7 +106,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      */
     private @Nullable PendingZooKeeperRequest unauthenticatedRequest;
 
-    /** Tracks a session that was opened before the client satisfied {@code access.required}; otherwise null. */
+    /**
+     * The provisional session, if the client connected without having authenticated as {@code access.required} demands;
+     * otherwise null.
+     */
     private @Nullable ProvisionalSession provisional;
 
     // Written by the event loop, and read by threads that list the connections.
@@ -331,7 +334,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             if (why == null || why.code() == ErrorCode.NO_AUTH) {
                 sendToReplica(pending, why == null ? new FifoRequest.Pass() : pending.request());
             } else {
-                close(why.message()); // the client may succeed on another peer
+                close(why.message()); // the check could not be done here; the client can try another peer
             }
         });
     }
@@ -370,15 +373,15 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     /**
-     * Sends the response to a four-letter word and closes the connection. The response is built at once and may list
-     * all connections, so it is charged to the request budget until the connection closes.
+     * Sends the response to a four-letter word and closes the connection. The response can be large, because it may
+     * list all connections, so its memory is charged to the request budget until the connection closes.
      */
     private void answerFourLetterWord(String word, String answer) {
         if (budget.tryAcquire(answer.length(), false)) {
             closing = true;
             out.writeAndClose(answer);
         } else {
-            rejectFourLetterWord(word, "the memory for requests is used up; try again later");
+            rejectFourLetterWord(word, "this peer's memory limit for requests has been reached; try again later");
         }
     }
 
@@ -518,7 +521,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     void answered(PendingZooKeeperRequest pending, ServerReply reply, Zxid applied) {
         setUnanswered(unanswered - 1);
         budget.release(pending.cost(), false);
-        awaitsCapacity = false; // the memory just released may be enough for the next request
+        awaitsCapacity = false; // this response freed memory, so the next request may fit now
         if (reply instanceof ServerReply.Overview overview) {
             answerFourLetterWord(pending.path(), overview);
             return;
@@ -584,9 +587,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private void refuseSasl(Zxid applied) {
         if (sasl == null) {
             services.warn("the client at " + channel.remoteAddress()
-                    + " was rejected: it tried SASL authentication, but this peer has no access.jaas;"
-                    + " set access.jaas, or run the client without a Client section in its JAAS configuration, or"
-                    + " with -Dzookeeper.sasl.client=false");
+                    + " was rejected: it tried SASL authentication, but this peer has no access.jaas setting."
+                    + " Set access.jaas, remove the Client section from the client's JAAS configuration, or"
+                    + " run the client with -Dzookeeper.sasl.client=false");
         }
         out.answer(writer.notAuthenticated(applied), new ServerReply.Synced(applied));
     }
@@ -598,7 +601,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             session = opened;
             out.answer(writer.connected(opened, withReadOnly), reply);
         } else if (reply instanceof ServerReply.Refused refused && refused.code() != ErrorCode.SESSION_EXPIRED) {
-            services.warn("disconnected a ZooKeeper client, which will retry: " + refused.message());
+            services.warn("disconnected a ZooKeeper client so that it retries. Its connect request failed: "
+                    + refused.message());
             // Close without a reply, because ZooKeeper clients treat every connect error as "session expired".
             close(refused.message());
         } else {
@@ -617,7 +621,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     @Override
     public void close(String reason) {
-        LOG.debug("the connection of {} is closed: {}", channel.remoteAddress(), reason);
+        LOG.debug("closing the connection from {}: {}", channel.remoteAddress(), reason);
         closing = true;
         out.closeSoon();
     }

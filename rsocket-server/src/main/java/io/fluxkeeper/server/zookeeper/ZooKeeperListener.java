@@ -58,7 +58,7 @@ public final class ZooKeeperListener {
     /**
      * Starts listening on one port. All ports of a listener share its limits and statistics.
      *
-     * @param address port 0 picks a free port
+     * @param address the address to bind; port 0 picks a free port
      * @param beginTls sets up TLS on each new connection, if this port uses TLS
      */
     public Mono<DisposableServer> start(InetSocketAddress address, Consumer<Channel> beginTls) {
@@ -76,7 +76,7 @@ public final class ZooKeeperListener {
     /**
      * Advertises this peer's address in {@code /zookeeper/config}, until the server is disposed of.
      *
-     * @param address null to advertise nothing and remove any earlier entry
+     * @param address the address for ZooKeeper clients, or null to remove this peer's entry
      */
     public void advertise(@Nullable HostPort address, DisposableServer server) {
         EventLoop loop = loops.onServer(true).next();

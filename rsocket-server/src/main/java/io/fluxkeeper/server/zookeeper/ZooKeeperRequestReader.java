@@ -33,8 +33,8 @@ final class ZooKeeperRequestReader {
     private static final List<WatchKind> WATCHES = List.of(WatchKind.PERSISTENT, WatchKind.RECURSIVE);
 
     /**
-     * The watch kinds that each watcher type of {@code checkWatches} and {@code removeWatches} selects. The index is
-     * the watcher type minus 1.
+     * Maps ZooKeeper's watcher types, as sent in {@code checkWatches} and {@code removeWatches}, to the watch kinds
+     * that they match. The index is the watcher type minus 1.
      */
     private static final List<Set<WatchKind>> FOUND_WATCHES = List.of(
             Set.of(WatchKind.CHILDREN),
@@ -143,7 +143,7 @@ final class ZooKeeperRequestReader {
         return known.get(index);
     }
 
-    /** Authenticates the client. The new identity applies to all later requests. */
+    /** Handles an {@code auth} request. If the credential is valid, its identity applies to all later requests. */
     private FifoRequest auth(JuteReader in) {
         in.readInt(); // the auth type, which is unused
         String scheme = in.readString();

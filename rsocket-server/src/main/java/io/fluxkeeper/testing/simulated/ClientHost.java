@@ -23,14 +23,17 @@ import reactor.core.publisher.Mono;
 
 /** Provides the clients in one simulated process with an event loop, the virtual clock and simulated connections. */
 final class ClientHost extends SimulatedHost {
-    /** The SYN retransmission interval. The client's {@code connectTimeout} ends the retries. */
+    /**
+     * The delay between connection attempts, which simulates TCP's SYN retransmission. The attempts stop at the
+     * client's {@code connectTimeout}.
+     */
     private static final Duration DIAL_AGAIN = Duration.ofSeconds(1);
 
     private final World world;
     private final Peers peers;
     private final VirtualLoop process;
 
-    /** Creates the host for the process whose code is currently running. */
+    /** Creates the {@code ClientHost} for the simulated process that is currently running. */
     ClientHost(World world, Peers peers) {
         this.world = world;
         this.peers = peers;

@@ -101,8 +101,8 @@ final class FaultInjector {
     }
 
     /**
-     * Injects the fault unless the victim is already paused, killed or cut off. The scenario may have caused that state
-     * on purpose, and ending the random fault would restart or reconnect the victim against the scenario's intent.
+     * Injects the fault unless the victim is already paused, killed or cut off. The scenario may have disabled the
+     * victim on purpose, and undoing the random fault would wrongly restart or reconnect it.
      */
     private void injectIfHealthy(VirtualLoop victim, Duration longest, Consumer<Duration> fault) {
         if (nanosLeft() > 0 && victim.isRunning() && !world.network().isCutOff(victim.machine())) {

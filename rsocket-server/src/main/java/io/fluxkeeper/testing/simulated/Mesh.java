@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class Mesh {
     private static final long REDIAL_NANOS_MAX = Duration.ofMillis(200).toNanos();
 
-    /** The keep-alive interval. A link is closed after two consecutive failed checks. */
+    /**
+     * The interval between keep-alive checks. A connection between peers is closed after two consecutive failed checks.
+     */
     private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final World world;
@@ -25,7 +27,7 @@ final class Mesh {
         this.world = world;
     }
 
-    /** Connects the two peers, retrying until it succeeds or one of them is killed. */
+    /** Connects the two peers, retrying until they are connected or one of them is killed. */
     void keepLinked(ReplicaHost one, ReplicaHost other) {
         if (one.process().isTerminated() || other.process().isTerminated()) {
             return;
@@ -60,7 +62,9 @@ final class Mesh {
         }
     }
 
-    /** Returns the peer at the other end of the link, or null if it is unreachable. */
+    /**
+     * Returns the peer at the other end of the numbered {@code PeerConnection}, or null if that peer is unreachable.
+     */
     @Nullable ReplicaHost partner(ReplicaHost of, long number) {
         PeerConnection link = links.get(number);
         return link != null && link.isReachable() ? link.endAt(of).partner : null;

@@ -13,7 +13,8 @@ final class Network {
     private static final long LATENCY_NANOS_MAX = 5_000_000;
 
     /**
-     * On average, one in this many messages is slow: its latency range is {@code LATE_TIMES} times as wide as usual.
+     * On average, one in this many messages is slow. The random part of a slow message's delay can be {@code
+     * LATE_TIMES} times as long as usual.
      */
     private static final int LATE_ONE_IN = 50;
 
@@ -26,8 +27,8 @@ final class Network {
     private final RandomGenerator random;
 
     /**
-     * The width of the usual latency range. It differs from run to run, since some races need a fast network and others
-     * a slow one.
+     * The upper bound of the random delay that is added to a normal message. It varies with the seed, because some
+     * races need a fast network and others a slow one.
      */
     private final long spreadNanos;
 

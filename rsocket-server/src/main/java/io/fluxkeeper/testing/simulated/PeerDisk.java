@@ -33,8 +33,8 @@ final class PeerDisk {
     private static final JournalSettings JOURNAL = new JournalSettings(64 << 10, 1 << 10, 4 << 10);
 
     /**
-     * How many log entries a peer keeps, far fewer than a real server. A peer that has missed more entries receives a
-     * snapshot.
+     * The number of log entries that a simulated peer keeps, far fewer than on a real server. A peer that lags by more
+     * than this receives a snapshot.
      */
     private static final int HISTORY_ENTRIES = 500;
 

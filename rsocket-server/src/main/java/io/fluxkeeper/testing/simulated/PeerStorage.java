@@ -160,7 +160,7 @@ final class PeerStorage implements StoragePort {
 
     @Override
     public void distrustState(Zxid zxid) {
-        throw new IllegalStateException("The state differs from the quorum's at " + zxid);
+        throw new IllegalStateException("This peer's state differs from the quorum's at zxid " + zxid);
     }
 
     /** Does nothing. The commit position need not be stored, because a restarted peer learns it from the leader. */
@@ -174,7 +174,8 @@ final class PeerStorage implements StoragePort {
     /**
      * Performs one step of a snapshot transfer.
      *
-     * @param partners returns the storage at the other end of a link, or null if that peer is unreachable
+     * @param partners maps the number of a peer connection to the remote peer's storage, or to null if that peer is
+     *     unreachable
      */
     void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
         Effect.SnapshotStep step = transfer.step();

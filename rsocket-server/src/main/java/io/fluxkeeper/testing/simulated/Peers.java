@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The peers of a run: each peer's disk and its most recently started process. */
+/** The peers of one simulation run. Holds each peer's disk and its most recently started process. */
 final class Peers {
     private static final String HOST = "127.0.0.1";
 
@@ -69,7 +69,7 @@ final class Peers {
 
     ReplicaHost awaitLeader() {
         if (leader().isEmpty()) {
-            world.runUntil("a leader, which needs a majority of the peers", () -> leader().isPresent());
+            world.runUntil("a leader (an election needs a majority of the peers)", () -> leader().isPresent());
         }
         return leader().orElseThrow();
     }

@@ -27,7 +27,7 @@ import reactor.core.publisher.Signal;
 /**
  * One run of a {@link Simulation}: the serving peers, and the processes that the scenario starts. Virtual time advances
  * only while the scenario waits in one of these methods. A wait times out after ten minutes of virtual time, unless it
- * is given another limit. Faults take effect immediately. Use it only on the scenario's thread.
+ * is given another limit. Faults take effect immediately. Use this class only on the scenario's thread.
  */
 public final class SimulatedEnsemble {
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(2);

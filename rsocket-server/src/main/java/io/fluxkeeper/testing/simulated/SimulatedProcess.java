@@ -72,7 +72,7 @@ public final class SimulatedProcess {
     /** Waits until the program's client is connected, and returns it. Each restart creates a new client. */
     public FluxkeeperClient client() {
         if (loop.isTerminated()) {
-            throw new IllegalStateException(name() + " is killed: call restart() first");
+            throw new IllegalStateException(name() + " has been killed; call restart() first");
         }
         if (client == null) {
             world.runUntil(name() + " to connect", () -> client != null);
@@ -149,7 +149,7 @@ public final class SimulatedProcess {
                 return;
             }
         }
-        throw new AssertionError("no leader lasted long enough to expire the session of " + name());
+        throw new AssertionError("no peer stayed leader long enough to expire the session of " + name());
     }
 
     VirtualLoop loop() {

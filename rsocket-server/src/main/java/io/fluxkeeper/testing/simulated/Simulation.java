@@ -52,7 +52,7 @@ public final class Simulation {
     /**
      * Creates a simulation that uses Zab and the seeds 1 to 100.
      *
-     * @param count 3 for an ensemble that survives the loss of its leader
+     * @param count the number of peers; use 3 for an ensemble that survives the loss of its leader
      */
     public static Simulation peers(int count) {
         if (count < 1 || count > PEERS_MAX) {
@@ -73,7 +73,7 @@ public final class Simulation {
     /** Uses {@code count} consecutive seeds, starting at {@code first}. */
     public Simulation seeds(long first, int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("a simulation must have 1 seed or more, not " + count);
+            throw new IllegalArgumentException("a simulation must have at least 1 seed, not " + count);
         }
         return new Simulation(peerCount, consensus, first, count);
     }

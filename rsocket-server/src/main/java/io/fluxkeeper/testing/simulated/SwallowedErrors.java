@@ -79,7 +79,9 @@ final class SwallowedErrors {
             hook.setAccessible(true);
             return (Consumer<Throwable>) hook.get(null);
         } catch (ReflectiveOperationException | RuntimeException otherReactor) {
-            LOG.warn("Hooks.onErrorDropped will be reset after the simulation: {}", otherReactor.toString());
+            LOG.warn(
+                    "cannot save the Hooks.onErrorDropped hook, so it will be lost after the simulation: {}",
+                    otherReactor.toString());
             return null;
         }
     }

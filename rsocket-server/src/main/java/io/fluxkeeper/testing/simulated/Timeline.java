@@ -133,7 +133,7 @@ final class Timeline {
     boolean runUntil(BooleanSupplier condition, long nanosMax) {
         requireOwnThread();
         if (running) {
-            throw new IllegalStateException("only the scenario itself can wait, not a program or a callback");
+            throw new IllegalStateException("a program or callback tried to wait; only the scenario itself can wait");
         }
         running = true;
         try {
@@ -167,7 +167,7 @@ final class Timeline {
         for (Runnable task = immediateTasks.poll(); task != null; task = immediateTasks.poll()) {
             if (++tasksAtOnce > TASKS_AT_ONCE_MAX) {
                 throw new AssertionError(TASKS_AT_ONCE_MAX
-                        + " tasks ran without any time passing: something repeats or retries without a delay");
+                        + " tasks ran without any time passing; look for a repeat or retry that has no delay");
             }
             task.run();
         }
@@ -177,7 +177,7 @@ final class Timeline {
         requireNoFailure();
     }
 
-    /** Fails the run; for use in callbacks where an exception would be swallowed. */
+    /** Fails the simulation run. Use this in callbacks, where a thrown exception would be swallowed. */
     void fail(String what, Throwable why) {
         failure.compareAndSet(null, new AssertionError(what + ": " + why, why));
     }
@@ -192,12 +192,13 @@ final class Timeline {
     private void requireOwnThread() {
         if (Thread.currentThread() != thread) {
             IllegalStateException foreign = new IllegalStateException(
-                    "a simulation has one thread: use Reactor's schedulers, and get them inside the scenario");
+                    "a simulation has one thread; use only Reactor schedulers that were obtained inside the scenario");
             fail("the thread " + Thread.currentThread().getName() + " has called into the simulation", foreign);
             throw foreign;
         }
         if (ended) {
-            throw new IllegalStateException("this run is over: create clients and programs inside the scenario");
+            throw new IllegalStateException(
+                    "this simulation run has ended; create new clients and programs inside the scenario for each run");
         }
     }
 

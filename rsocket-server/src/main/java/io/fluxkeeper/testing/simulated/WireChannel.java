@@ -37,7 +37,7 @@ final class WireChannel extends AbstractChannel {
     private final Wire out;
     private boolean open = true;
 
-    /** Creates both ends of a connection. This object is the end in the process {@code here}. */
+    /** Creates both ends of a connection between two processes. This object is the end that belongs to {@code here}. */
     WireChannel(Network network, VirtualLoop here, VirtualLoop there) {
         this(network, here, there, null);
     }

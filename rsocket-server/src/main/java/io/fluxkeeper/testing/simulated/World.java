@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * The state shared by all components of one run.
+ * The state shared by all components of one simulation run.
  *
  * @param random the source of randomness for peers and clients
  */

@@ -111,7 +111,7 @@ class ConfigSyntaxTest {
         Path file = Files.writeString(directory.resolve("peer.yaml"), empty);
         assertThatThrownBy(() -> ConfigText.ofFile(file))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("config: " + file + " is empty: it sets no key. Correct it, or omit --config");
+                .hasMessage("config: " + file + " is empty; add settings to the file, or omit --config");
     }
 
     @Test

@@ -25,7 +25,7 @@ class JournalDirectoryTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String SEGMENTS = "journal-";
     private static final String VALUES = "values-";
-    private static final String MOVE_THEM = "move the files journal-* and values-* to that directory";
+    private static final String MOVE_THEM = "move the files journal-* and values-* to the journal directory";
 
     @TempDir
     private Path directory;
@@ -137,13 +137,14 @@ class JournalDirectoryTest {
         Files.createDirectory(directory.resolve("mount-point"));
 
         assertThatThrownBy(() -> start("a", null))
-                .hasMessageContaining("if it is in a separate directory, set journal.directory. If it is really lost,");
+                .hasMessageContaining(
+                        "if the journal is stored elsewhere, set journal.directory. If it is really lost,");
         assertThatThrownBy(() -> start("a", "unmounted/journal"))
                 .hasMessageContaining("does not exist: mount its disk, or correct the setting");
         assertThat(directory.resolve("unmounted")).doesNotExist();
         assertThatThrownBy(() -> start("a", "mount-point"))
                 .hasMessageContaining(
-                        "check that journal.directory is right and its disk is mounted. If it is really lost,");
+                        "check that journal.directory is correct and its disk is mounted. If it is really lost,");
         assertThatThrownBy(() -> start("mount-point", "a-journal"))
                 .hasMessageContaining("and both disks are mounted. If it is really lost,");
         assertThatThrownBy(() -> start("a", "b-journal"))

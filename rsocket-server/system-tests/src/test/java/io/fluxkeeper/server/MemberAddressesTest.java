@@ -82,7 +82,7 @@ class MemberAddressesTest {
             machines.empty(1);
             machines.start(1, 1);
             machines.awaitRefusal(
-                    1, "so this peer does not start a new one. To rejoin, restart this peer with all members");
+                    1, "so this peer will not start a new ensemble. To rejoin, restart this peer with all members");
             machines.start(1, 1, 2, 3);
             machines.awaitServing(1);
             assertThat(machines.names(1)).containsExactly("a");
@@ -102,7 +102,7 @@ class MemberAddressesTest {
             machines.start(2, 1, 2, 3);
             machines.start(3, 1, 2, 3);
 
-            machines.awaitRefusal(1, "so it has stopped serving");
+            machines.awaitRefusal(1, "This peer has stopped serving");
             machines.awaitServing(2, 3);
             for (int machine = 1; machine <= 3; machine++) {
                 int asked = machine;

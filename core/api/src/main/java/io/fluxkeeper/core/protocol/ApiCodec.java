@@ -131,7 +131,7 @@ public final class ApiCodec implements MessageCodec {
         return readers.containsKey(type);
     }
 
-    /** Treats empty input as a request with no fields. An error message names the field and the allowed values. */
+    /** Decodes a request; empty input counts as a request with no fields. If the request is invalid, the exception names the field and the allowed values. */
     @Override
     public <Q extends ClientRequest> Q readRequest(Class<Q> type, byte[] bytes, int offset, int length)
             throws MalformedRequestException {
@@ -147,7 +147,7 @@ public final class ApiCodec implements MessageCodec {
         }
     }
 
-    /** Parses a transaction written by a user. An error message names the invalid field or line. */
+    /** Parses a transaction written by a user. If parsing fails, the exception names the invalid field or line. */
     public TransactionScript readInstructions(byte[] bytes) throws MalformedRequestException {
         try {
             Object instructions = read(TransactionScript.class, bytes, 0, bytes.length);
@@ -160,7 +160,7 @@ public final class ApiCodec implements MessageCodec {
         }
     }
 
-    /** Returns null if the input has no valid stamp, or is not exactly one complete object. */
+    /** Extracts the {@link WriteStamp} (session and cxid) from a request. Returns null if the input has no valid stamp, or is not exactly one complete object. */
     @Override
     public @Nullable WriteStamp findStamp(InputStream bytes) {
         try (JsonParser parser = stamps.createParser(bytes)) {

@@ -41,7 +41,7 @@ public record ChangePosition(
         return new ChangePosition(zxid, ALL);
     }
 
-    /** Returns the position after all changes of the transaction in the given history. */
+    /** Returns the position just after the transaction's last change, with the given history hash. */
     public static ChangePosition after(Zxid zxid, @Nullable Integer history) {
         return new ChangePosition(zxid, ALL, history);
     }

@@ -177,7 +177,8 @@ public sealed interface ClientRequest {
             options = new Operation.Create(path, data, mode, acl, ttl, options).options();
             if (stamp == null && mode.isEphemeral()) {
                 throw new IllegalArgumentException(
-                        "an ephemeral znode needs a session, but the request has no 'stamp' field to identify one");
+                        "an ephemeral znode needs a session, but the request has no 'stamp' field to identify"
+                                + " the session");
             }
         }
 
@@ -405,7 +406,7 @@ public sealed interface ClientRequest {
             stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
             if (offset == null ? length != null || mzxid != null : offset < 0) {
                 throw new IllegalArgumentException(
-                        "field 'offset' must be at least 0, and is required if 'length' or 'mzxid' is set");
+                        "field 'offset' must be at least 0, and must be present if 'length' or 'mzxid' is set");
             }
             if (length != null && length < 1) {
                 throw new IllegalArgumentException(
@@ -847,10 +848,7 @@ public sealed interface ClientRequest {
 
     /** An administrative request about the peer that receives it. */
     sealed interface PeerRequest extends ClientRequest {
-        /**
-         * Whether any client may send this request. If false and access control is enabled, only operators may send the
-         * request.
-         */
+        /** Whether this request is open to every client. If it is not, only operators may send it while access control is enabled. */
         default boolean needsNoOperator() {
             return false;
         }
@@ -887,7 +885,7 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code ensemble.handover}: starts a leader transfer. A leader that shuts down starts the same kind of transfer.
+     * {@code ensemble.handover}: starts a leader transfer. A leader also starts a transfer by itself when it shuts down.
      *
      * @param to the new leader; null for any peer
      */
@@ -899,7 +897,8 @@ public sealed interface ClientRequest {
                     && operation instanceof Operation.Create create
                     && create.mode().isEphemeral()) {
                 throw new IllegalArgumentException(
-                        "an ephemeral znode needs a session, but the request has no 'stamp' field to identify one");
+                        "an ephemeral znode needs a session, but the request has no 'stamp' field to identify"
+                                + " the session");
             }
         }
     }
@@ -907,7 +906,7 @@ public sealed interface ClientRequest {
     private static void requireShownFits(ZnodePath path, @Nullable ChangePosition from, @Nullable ZnodePath shown) {
         if (shown != null && from == null) {
             throw new IllegalArgumentException(
-                    "to resume a stream, field 'shown' (the last znode received) also requires field 'from'");
+                    "field 'from' is required when a stream is resumed with field 'shown' (the last znode received)");
         }
         if (shown != null && !path.contains(shown)) {
             throw new IllegalArgumentException(

@@ -97,7 +97,7 @@ public sealed interface Condition {
         public Version {
             require(path, "path");
             require(version, "version");
-            if (version == Operation.ANY_VERSION) { // the server validates versions below -1
+            if (version == Operation.ANY_VERSION) { // versions below -1 are checked later, by the server
                 throw new IllegalArgumentException(
                         "the znode version in a condition must be 0 or more, not " + version);
             }

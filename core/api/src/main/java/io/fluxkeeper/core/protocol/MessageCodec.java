@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An encoding of API messages. Implementations are thread-safe. */
 public interface MessageCodec {
-    /** Whether this codec supports the request or reply type. */
+    /** Whether this codec supports the given request or reply type. */
     boolean has(Class<?> type);
 
     /**

@@ -52,7 +52,7 @@ public sealed interface Operation {
 
     /** Returns a copy with another ACL. Only supported by operations that set an ACL. */
     default Operation withAcl(List<Acl> other) {
-        throw new IllegalStateException("only create and setAcl operations have an ACL, not " + this);
+        throw new IllegalStateException("only create and setAcl operations have an ACL, but this operation is " + this);
     }
 
     /**

@@ -86,6 +86,6 @@ public sealed interface ReadResult {
         } else if (reply instanceof ServerReply.Refused refused) {
             return new Refused(refused.code(), refused.message());
         }
-        throw new IllegalArgumentException("not a reply to a read: " + reply);
+        throw new IllegalArgumentException("expected a reply to a read, but got: " + reply);
     }
 }

@@ -33,7 +33,7 @@ public record ReadStamp(
         }
     }
 
-    /** Creates the stamp of a local, non-linearizable read. */
+    /** Creates the freshness requirements for a local, non-linearizable read. */
     public ReadStamp(@Nullable SessionId session, long after, @Nullable Zxid atLeast) {
         this(session, after, atLeast, false);
     }

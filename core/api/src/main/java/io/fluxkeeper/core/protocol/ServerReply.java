@@ -15,18 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A reply to a client. When the peer sent the reply, it had applied every transaction up to {@link #zxid}. */
 public sealed interface ServerReply {
-    /** The overhead of one name in a list. */
+    /** The estimated bytes that each listed name adds to a reply, in addition to its characters. */
     int NAME_BYTES = 8;
 
-    /** The overhead of one result in a multi-read. */
+    /** The estimated bytes that each result adds to a multi-read reply, in addition to its data. */
     int READ_BYTES = 100;
 
     /** For a write, the zxid of the write's transaction. For a read, the last zxid that the peer had applied. */
     Zxid zxid();
 
     /**
-     * The approximate size of the data that was read for this reply. Returns 0 if the reply's size is already bounded
-     * by its request, as is the case for a write.
+     * The approximate size of the data that was read for this reply. Returns 0 if the request already limits the size of the reply, as every write request does.
      */
     long readBytes();
 
@@ -236,7 +235,7 @@ public sealed interface ServerReply {
     }
 
     /**
-     * A reply that is too costly to compute at once. The host computes it incrementally from a point-in-time view of
+     * A reply that is too costly to compute at once. The server computes it incrementally from a point-in-time view of
      * the tree. For such a reply, {@link #readBytes} returns how much memory the view may retain.
      */
     sealed interface Streamed extends ForZooKeeper {

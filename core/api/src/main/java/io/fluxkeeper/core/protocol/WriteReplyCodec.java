@@ -29,7 +29,7 @@ public final class WriteReplyCodec {
     private static final int DELETED = 4;
     private static final int MULTI_DONE = 5;
     private static final int REFUSED = 6;
-    /** Used only for results in a multi. */
+    /** The type tag of a check operation's result, which occurs only within a multi. */
     private static final int CHECKED = 7;
 
     private static final int ACL_SET = 8;

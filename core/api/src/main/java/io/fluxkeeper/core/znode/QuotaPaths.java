@@ -24,12 +24,12 @@ public final class QuotaPaths {
         return path.startsWith(BELOW_TOP);
     }
 
-    /** Returns the znode that holds the limits of a path. */
+    /** Returns the path of the znode that stores the quota limits for {@code limited}. */
     public static String limits(String limited) {
         return TOP + limited + LIMITS;
     }
 
-    /** Returns the znode that reports the quota usage of a path. */
+    /** Returns the path of the znode that reports the quota usage of {@code limited}. */
     public static String use(String limited) {
         return TOP + limited + USE;
     }

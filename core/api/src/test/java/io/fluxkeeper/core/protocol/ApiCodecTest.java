@@ -421,7 +421,7 @@ class ApiCodecTest {
             {"path":"/a","mode":"SOMETIMES"}         | MALFORMED     | field 'mode' must be one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
             {"path":"/a","mode":""}                  | MALFORMED     | field 'mode' must be one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
             {"path":"/a","mode":1}                   | MALFORMED     | field 'mode' must be one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
-            {"path":"/a","mode":"EPHEMERAL"}         | BAD_ARGUMENTS | an ephemeral znode needs a session, but the request has no 'stamp' field to identify one
+            {"path":"/a","mode":"EPHEMERAL"}         | BAD_ARGUMENTS | an ephemeral znode needs a session, but the request has no 'stamp' field to identify the session
             {"path":"/a","data":"%%%"}               | MALFORMED     | field 'data' must be a base64 string
             {"path":"/a","data":5}                   | MALFORMED     | field 'data' must be a base64 string
             {"path":"/a","data":"abc"}               | MALFORMED     | field 'data' must be a base64 string
@@ -507,7 +507,7 @@ class ApiCodecTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             When | {"when":[]}                                         | BAD_ARGUMENTS | field 'when' must have 1 to 1000 conditions, not 0
-            When | {"when":[{"is":"exists","path":"/a"}],"then":[{"op":"create","path":"/b","mode":"EPHEMERAL"}]} | BAD_ARGUMENTS | an ephemeral znode needs a session, but the request has no 'stamp' field to identify one
+            When | {"when":[{"is":"exists","path":"/a"}],"then":[{"op":"create","path":"/b","mode":"EPHEMERAL"}]} | BAD_ARGUMENTS | an ephemeral znode needs a session, but the request has no 'stamp' field to identify the session
             OpenSession | {"timeoutMillis":0}                          | BAD_ARGUMENTS | the session timeout (field 'timeoutMillis') must be at least 1, not 0
             OpenSession | {"timeoutMillis":1000,"session":5}           | BAD_ARGUMENTS | fields 'session' and 'password' must both be set to reattach a session, or both be omitted to open a new one
             OpenSession | {"timeoutMillis":1000,"atLeast":-1}          | BAD_ARGUMENTS | atLeast: a zxid must not be negative: -1

@@ -4,7 +4,7 @@ package io.fluxkeeper.core.consensus.health;
 public enum DiskSpaceLevel {
     PLENTY,
     /**
-     * Below the configured minimum. The peer rejects client writes that can wait, but still accepts its leader's
+     * Free disk space is below the configured minimum. The peer rejects non-urgent client writes, but still accepts its leader's
      * entries.
      */
     LOW,

@@ -19,7 +19,7 @@ public record HealthReport(boolean slow, boolean diskFull) implements PeerMessag
         return Lane.LIVE;
     }
 
-    /** Writes the report without a tag. */
+    /** Writes the report without its leading type tag. */
     public void writeTo(BinaryWriter out) {
         out.writeBoolean(slow).writeBoolean(diskFull);
     }

@@ -129,7 +129,7 @@ public final class PeerHealth {
         return peer.diskFullError() != null;
     }
 
-    /** Starts the cooldown after this peer gives up leadership because it is too slow. */
+    /** Records that this peer stepped down for being slow. It keeps reporting itself as slow for a cooldown period. */
     public void demoted() {
         starvedReports = 0;
         cooldownUntil = peer.now() + (long) COOLDOWN_TIMEOUTS * diskStallTicks;

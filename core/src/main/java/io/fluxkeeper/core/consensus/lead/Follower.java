@@ -3,7 +3,7 @@ package io.fluxkeeper.core.consensus.lead;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 
-/** The leader's view of one follower, for the duration of one follower session. */
+/** The leader's state for one follower. A new instance is created each time the follower joins. */
 public abstract class Follower {
     private final PeerId id;
     private boolean voter;
@@ -139,7 +139,7 @@ public abstract class Follower {
     }
 
     /**
-     * Handles the follower's report that it is now a voter. Ignores the report unless this leader has sent it an Admit.
+     * Handles the follower's report that it is now a voter. Ignores the report unless this leader has promoted the follower with an Admit message.
      */
     final void becomesVoter() {
         voter |= admitSent;

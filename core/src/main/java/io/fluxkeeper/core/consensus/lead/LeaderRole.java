@@ -144,7 +144,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         followers.put(follower.id(), follower);
     }
 
-    /** Removes the follower and closes its link, so that it starts a new session on a new link. */
+    /** Removes the follower and closes its connection, so that the follower reconnects and joins again. */
     public final void drop(F follower, String reason) {
         peer.disconnect(follower.id(), reason);
         forget(follower);
@@ -206,8 +206,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     /**
-     * Starts counting a promoted learner as a voter. The leader waits for this status report, because the learner sends
-     * it only after the promotion is durable on the learner's disk.
+     * Starts counting a promoted learner as a voter. The leader does so only when the learner reports its new membership status, because that report proves that the promotion is durable on the learner's disk.
      */
     @Override
     public final void onMembershipStatus(PeerId from) {
@@ -383,7 +382,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         if (successor != null) {
             String cause = slowDisk.isSlow()
                     ? "this peer's disk is much slower than the followers' disks. Check the disk"
-                    : "this process is paused most of the time. Check its CPU limit, swapping and garbage collection";
+                    : "this process is paused most of the time. Check for CPU throttling, swapping and long"
+                            + " garbage collections";
             health.demoted();
             leaderTransfer.begin(successor.id(), cause);
         }

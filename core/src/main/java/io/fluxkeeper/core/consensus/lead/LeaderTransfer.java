@@ -14,15 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param <F> the algorithm's follower type
  */
 final class LeaderTransfer<F extends Follower> {
-    /**
-     * The leader waits for the preferred successor for half of the transfer timeout. It then accepts any caught-up follower, so that the transfer does not block writes for longer.
-     */
+    /** Divides the leader transfer timeout to give the time to wait for the preferred successor. After that time, the leader picks any caught-up follower, so that writes are not blocked for longer. */
     private static final int PREFERRED_TIMEOUT_DIVISOR = 2;
 
     private final LinkedPeer peer;
     private final LeaderRole<F> leading;
     private final int ticksMax;
-    /** The tick at which the transfer started; -1 if none is in progress. */
+    /** The tick at which the leader transfer started; -1 if none is in progress. */
     private long since = -1;
 
     private @Nullable PeerId to;
@@ -48,7 +46,7 @@ final class LeaderTransfer<F extends Follower> {
     }
 
     /**
-     * Starts a transfer, unless one is already in progress.
+     * Starts a leader transfer, unless one is already in progress.
      *
      * @param preferred the preferred successor; null for any
      */
@@ -105,7 +103,7 @@ final class LeaderTransfer<F extends Follower> {
         return to == null || to.equals(follower.id()) || peer.now() - since > ticksMax / PREFERRED_TIMEOUT_DIVISOR;
     }
 
-    /** Ends the transfer, whether or not it succeeded. */
+    /** Ends the leader transfer, whether or not it succeeded. */
     void end() {
         if (isInProgress()) {
             since = -1;

@@ -23,12 +23,12 @@ public final class QuorumPings {
         this.pingTicks = pingTicks;
     }
 
-    /** The most recently started round. */
+    /** The number of the most recently started ping round. */
     public long round() {
         return round;
     }
 
-    /** The next round to start. */
+    /** The number that the next ping round will have. */
     public long nextRound() {
         return round + 1;
     }
@@ -42,7 +42,7 @@ public final class QuorumPings {
         }
     }
 
-    /** Starts one round for all read index requests of this input batch. */
+    /** Starts one ping round for all read index requests of this input batch. */
     void endOfBatch() {
         if (reads.isWaiting()) {
             begin();

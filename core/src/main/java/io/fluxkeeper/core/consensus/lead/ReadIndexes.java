@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * The proof is a quorum's response to any ping round that started after the request.
  */
 public final class ReadIndexes {
-    /** Requests that arrived after the last round started. */
+    /** Read index requests that arrived after the last ping round started. */
     private final List<Read> waiting = new ArrayList<>();
     /**
      * Requests that have been assigned to a ping round, oldest first. Each completes when a quorum responds to that
@@ -33,19 +33,19 @@ public final class ReadIndexes {
         waiting.add(new Read(token, index));
     }
 
-    /** Whether any request needs a new round. */
+    /** Whether any read index request is waiting for a new ping round. */
     public boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
-    /** Assigns all waiting requests to this round. */
+    /** Assigns all waiting requests to the ping round that is starting. */
     public void roundBegins(long round) {
         waiting.forEach(read -> inFlight.add(new InFlightRead(read, round)));
         waiting.clear();
     }
 
     /**
-     * Completes the requests of this round and all earlier rounds. Call this when a quorum has responded to the round.
+     * Completes the requests of the given ping round and all earlier rounds. Call this when a quorum has responded to the round.
      */
     public void confirm(long round, Consumer<Effect> effects) {
         while (!inFlight.isEmpty() && inFlight.getFirst().round() <= round) {

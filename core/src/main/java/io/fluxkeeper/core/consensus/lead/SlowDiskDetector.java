@@ -11,16 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlowDiskDetector {
 
-    /**
-     * A sample counts as slow only if the leader took at least this many times as long as the followers to persist the
-     * entry.
-     */
+    /** A sampled log entry counts as slow only if the leader's time to persist it is at least this multiple of the followers' time. */
     private static final int SLOWDOWN_MIN = 4;
 
-    /**
-     * A sample counts as slow only if the leader took at least {@code diskStallTicks} divided by this number (250 ms by
-     * default).
-     */
+    /** Sets the latency below which the leader's disk never counts as slow: {@code diskStallTicks} divided by this number, or 250 ms by default. */
     private static final int TIMEOUT_DIVISOR = 12;
 
     /**
@@ -41,7 +35,7 @@ final class SlowDiskDetector {
     }
 
     /**
-     * Advances the current sample or starts a new one; called on every tick.
+     * Measures how long the sampled log entry takes to become durable, or picks a new entry to sample. Called on every tick.
      *
      * @param last the end of the leader's log
      * @param durable the last entry on the leader's disk

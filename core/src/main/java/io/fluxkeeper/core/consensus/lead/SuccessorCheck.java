@@ -17,7 +17,7 @@ final class SuccessorCheck {
     private SuccessorCheck() {}
 
     /**
-     * Explains why the transfer is not possible; null if it is.
+     * Explains why a leader transfer is not possible. Returns null if the transfer can start.
      *
      * @param to the successor; null for any
      */

@@ -23,10 +23,10 @@ public interface BroadcastLog {
     /** The age in ticks of the oldest journal batch that is not durable yet; 0 if all are durable. */
     long stalledTicks();
 
-    /** Reports that this batch and all earlier ones are durable. */
+    /** Reports that the given journal batch and all earlier ones are durable. */
     void persisted(long batch);
 
-    /** Whether this batch and all earlier ones are durable. */
+    /** Whether the given journal batch and all earlier ones are durable. */
     boolean isDurable(long batch);
 
     /**
@@ -41,7 +41,7 @@ public interface BroadcastLog {
     /**
      * Persists the membership state.
      *
-     * @return the number of the batch that contains it
+     * @return the number of the journal batch that contains the state
      */
     long persistMembership(PersistedMembership memory);
 

@@ -17,7 +17,7 @@ public final class DeliveryCursor {
 
     /** The maximum number of entries delivered per input batch. */
     public static final int ENTRIES_MAX = 500;
-    /** Delivery stops for the current input batch once this many bytes have been delivered. */
+    /** Delivery of log entries stops for the current input batch once this many bytes have been delivered. */
     public static final int BYTES_MAX = 1 << 20;
 
     private final LogRetention retention;
@@ -67,7 +67,7 @@ public final class DeliveryCursor {
     }
 
     /**
-     * Tells the host to install a snapshot, and moves the cursor to the snapshot's zxid. Call this only after the
+     * Tells the replica to install a snapshot, and moves the cursor to the snapshot's zxid. Call this only after the
      * snapshot's {@link DurableRecord.SnapshotInstalled} record is durable.
      */
     public void install(Input.SnapshotFetched snapshot, Effects effects) {
@@ -77,7 +77,7 @@ public final class DeliveryCursor {
         retention.snapshotInstalled(position);
     }
 
-    /** Resets the budget for the next input batch. */
+    /** Resets the counts of delivered entries and bytes, so that the next input batch gets a full delivery budget. */
     public void endOfBatch() {
         batchEntries = 0;
         batchBytes = 0;

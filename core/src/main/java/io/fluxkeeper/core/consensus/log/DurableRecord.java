@@ -61,8 +61,7 @@ public sealed interface DurableRecord {
     record SnapshotInstalled(String file, Zxid zxid, long chain, long digest) implements DurableRecord {}
 
     /**
-     * This peer's membership state. The host writes the state to a separate file, and makes that file durable before
-     * the journal batch that this record belongs to.
+     * This peer's membership state. The state is written to a separate file, which becomes durable before this record's journal batch does.
      */
     record MembershipUpdate(PersistedMembership memory) implements DurableRecord {}
 

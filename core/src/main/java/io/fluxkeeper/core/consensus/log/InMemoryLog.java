@@ -22,8 +22,7 @@ public final class InMemoryLog {
     private static final long BLOCK_BYTES_MAX = 64 << 10;
 
     /**
-     * Limits a block to a quarter of the log's retention limits. Trimming removes whole blocks, so with larger blocks
-     * it could empty a log that has small limits.
+     * Limits a block to a quarter of the log's retention limits. Trimming removes whole blocks, so removing one larger block could leave the log empty.
      */
     private static final int BLOCKS_MIN = 4;
 
@@ -33,10 +32,7 @@ public final class InMemoryLog {
      */
     private static final int BLOB_SIZE_DIVISOR = 8;
 
-    /**
-     * Packed blocks that hold blob references may use 1/16 of the retention limit in heap, even if the entries in
-     * flight already fill the limit.
-     */
+    /** If packed blocks hold blob references and their heap use is at most 1/16 of the retention limit, entries in flight do not count toward that limit. */
     private static final int REFERENCES_DIVISOR = 16;
 
     /** The position before the first entry. */
@@ -47,7 +43,7 @@ public final class InMemoryLog {
     /** The unpacked entries, which follow the packed ones. */
     private final ArrayList<SizedEntry> entries = new ArrayList<>();
 
-    /** The result of the last search, where the next search starts. It affects only speed, never the result. */
+    /** The index that the last search of {@link #entries} found. The next search starts there, purely as an optimization. */
     private int lastFound;
 
     /**
@@ -125,7 +121,7 @@ public final class InMemoryLog {
         return mine.isPresent() && mine.getAsLong() == chain;
     }
 
-    /** The last entry (or the base) at or before {@code position}; null if {@code position} is before the base. */
+    /** Returns the zxid of the last entry at or before {@code position}, or the log's base if there is no such entry. Returns null if {@code position} is before the base. */
     public @Nullable Zxid floor(Zxid position) {
         Cursor at = at(position);
         return at == null ? null : at.zxid;
@@ -179,7 +175,7 @@ public final class InMemoryLog {
     }
 
     /**
-     * From now on, packs large entries as blob references instead of keeping their payloads in memory. The payloads are
+     * From now on, drops large payloads from memory when their entries are packed, and keeps only references to the journal. The payloads are
      * needed only for messages to other peers, so a {@link BlobSource} can load them lazily.
      */
     public void keepBlobsIn(BlobSource journal) {
@@ -190,7 +186,7 @@ public final class InMemoryLog {
         return endOffset() - offsetOf(position);
     }
 
-    /** The number of packed entries. */
+    /** The number of entries that have been serialized into {@link PackedEntries}. */
     int packedCount() {
         return packed.count();
     }
@@ -239,8 +235,7 @@ public final class InMemoryLog {
 
     /**
      * Whether the log is larger than the retention limit. If the packed blocks hold blob references and use little
-     * heap, the unpacked entries are not counted. Otherwise a few large entries in flight could fill the limit and
-     * cause all blocks to be dropped. That would free almost no heap, yet a follower that lags by a fraction of a
+     * heap, the unpacked entries are not counted. If they were counted, a few large entries in flight could reach the limit and cause all blocks to be dropped. Dropping the blocks would free almost no heap, yet a follower that lags by a fraction of a
      * second would then need a snapshot.
      */
     private boolean exceeds(long bytesKept) {
@@ -251,7 +246,7 @@ public final class InMemoryLog {
     }
 
     /**
-     * Packs the first {@code deliveredCount} unpacked entries, provided that they fill at least one block.
+     * Serializes the first {@code deliveredCount} unpacked entries into blocks, provided that they fill at least one block.
      *
      * @param rest whether to also pack the remainder into a partial block
      */
@@ -275,7 +270,7 @@ public final class InMemoryLog {
         }
     }
 
-    /** The last entry (or the base) at or before {@code position}; null if {@code position} is before the base. */
+    /** Returns the last entry at or before {@code position}, or the log's base if there is no such entry. Returns null if {@code position} is before the base. */
     private @Nullable Cursor at(Zxid position) {
         int index = indexAfter(position) - 1;
         if (index >= 0) {

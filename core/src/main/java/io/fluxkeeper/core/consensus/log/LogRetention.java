@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * follower.
  */
 public final class LogRetention {
-    /** The bytes retained for reconnecting followers while disk space is low. */
+    /** The bytes of log retained for reconnecting followers while disk space is low. */
     private static final long DISK_LOW_BYTES_KEPT = 256 << 10;
 
     private final InMemoryLog history;
@@ -33,7 +33,7 @@ public final class LogRetention {
     private Zxid checkpointed;
     private boolean diskLow;
 
-    /** The newest entry whose payload cannot be read. */
+    /** The zxid of the newest log entry whose payload cannot be read from the journal. */
     private Zxid lostEntry = Zxid.ZERO;
 
     /**
@@ -63,7 +63,7 @@ public final class LogRetention {
         return history;
     }
 
-    /** Stops retaining the log for followers that lag too far, and sets the write budget until the next tick. */
+    /** Stops retaining the log for followers that lag too far, and sets how much the log may grow before the next tick. */
     public void tick(long now) {
         throttle.tick(now, bytesAwaited());
         for (PeerId follower : List.copyOf(catchingUp.keySet())) {
@@ -184,15 +184,12 @@ public final class LogRetention {
         ended(catchingUp.remove(follower));
     }
 
-    /** Stops retaining the log for an aborted transfer. */
+    /** Stops retaining the log for an aborted snapshot transfer. */
     public void unpin(long transfer) {
         ended(pins.remove(transfer));
     }
 
-    /**
-     * Trims the log immediately after a pin is released. Otherwise the entries that the pin retained would count
-     * against the size limit of the next transfer.
-     */
+    /** Trims the log as soon as a snapshot transfer or follower no longer needs its retained entries. Otherwise those entries would count against the size limit of the next transfer. */
     private void ended(@Nullable RetentionPin need) {
         if (need == null) {
             return;

@@ -37,10 +37,7 @@ final class PackedEntries {
 
     private BlobSource journal = BlobSource.NONE;
 
-    /**
-     * Large payloads of entries after this zxid can be read back from the journal; null if the journal retains no
-     * payloads.
-     */
+    /** The zxid after which the journal retains large payloads, so that they can be read back. Null if the journal retains no payloads. */
     private @Nullable Zxid keptAfter;
 
     /** The cumulative size of all payloads that were packed as blob references. */

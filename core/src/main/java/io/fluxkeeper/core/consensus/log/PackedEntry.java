@@ -64,8 +64,8 @@ record PackedEntry(
 
     /** Returns the entry with its own copy of the payload. */
     ReplicatedEntry unpacked(BlobSource journal) {
-        // The journal may fill a blob's array only later, so take the checksum from the blob reference instead of
-        // computing it.
+        // The journal may load a blob's bytes lazily, so the checksum cannot be computed yet. Take it from the blob
+        // reference.
         return name == null
                 ? new ReplicatedEntry(zxid, previous, Arrays.copyOfRange(block, at, at + length), chain)
                 : new ReplicatedEntry(zxid, previous, journal.bytesOf(name), chain, name.checksum());

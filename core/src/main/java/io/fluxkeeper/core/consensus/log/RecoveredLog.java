@@ -36,7 +36,7 @@ public record RecoveredLog(
         PersistedMembership memory,
         boolean acceptsLoss,
         String note) {
-    /** The result for an empty data directory. */
+    /** The state recovered from an empty data directory. */
     public static final RecoveredLog EMPTY =
             new RecoveredLog(Membership.NONE, 0, 0, 0, Zxid.ZERO, ChainHash.EMPTY, List.of(), Zxid.ZERO, Zxid.ZERO, "");
 

@@ -8,21 +8,21 @@ package io.fluxkeeper.core.consensus.log;
  */
 final class SnapshotThrottle {
     /**
-     * Sets the write rate during the first throttled transfer. Writes are slowed so that the retained log takes at
+     * Sets the write rate during the first throttled snapshot transfer. Writes are slowed so that the retained log takes at
      * least this many ticks to grow from half of its size limit to the full limit. The duration doubles with each
      * retry.
      */
     static final int SLOW_TICKS = 200;
 
-    /** The maximum number of consecutive transfers that throttle writes. */
+    /** The maximum number of consecutive snapshot transfers during which writes are throttled. */
     static final int SLOWED_MAX = 3;
 
-    /** {@link #counted} is reset if no transfer has been aborted or throttled for this many ticks (ten minutes). */
+    /** The throttle forgets earlier snapshot transfers once none has been aborted or throttled for this many ticks (ten minutes). */
     static final int FORGET_TICKS = 12_000;
 
     private final long bytesMax;
 
-    /** The number of recent transfers that exceeded the size limit or caused writes to be throttled. */
+    /** The number of recent snapshot transfers during which the retained log exceeded its size limit or writes were throttled. */
     private int counted;
 
     /**
@@ -76,12 +76,12 @@ final class SnapshotThrottle {
         return bytesKept <= allowedBytes;
     }
 
-    /** Whether the transfers must be aborted. */
+    /** Whether the retained log exceeds its size limit, so that the snapshot transfers must be aborted. */
     boolean isOutrun(long bytesKept) {
         return bytesKept > bytesMax;
     }
 
-    /** Records that a transfer has succeeded or failed. */
+    /** Records that a snapshot transfer has succeeded or failed. */
     void ended(long bytesKept) {
         if (isOutrun(bytesKept) || slowSince >= 0) {
             counted += countedAt == now ? 0 : 1;

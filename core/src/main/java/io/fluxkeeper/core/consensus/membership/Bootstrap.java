@@ -48,7 +48,7 @@ public final class Bootstrap {
      */
     private @Nullable InitialState restored;
 
-    /** Whether the waiting period is over in which non-founders can report an existing ensemble. */
+    /** Whether the bootstrap has waited long enough for peers not named in {@code --found} to report an existing ensemble. */
     private boolean waited;
 
     /** Callbacks to the owning peer. */
@@ -160,7 +160,8 @@ public final class Bootstrap {
             return "";
         }
         return "no leader can be elected: an election needs the votes of " + quorum.size()
-                + " peers, but these are learners and cannot vote until a leader promotes them: " + joinIds(learners)
+                + " peers, but the following peers are learners and cannot vote until a leader promotes"
+                + " them: " + joinIds(learners)
                 + ". Wait for the other peers. Damaged peers try to repair each other first; see their logs. If the"
                 + " data is lost, start one of the connected peers once with --accept-loss: the peer"
                 + " with the newest data then becomes the only voter" + newestPeerNote.get();
@@ -194,22 +195,21 @@ public final class Bootstrap {
         return membership == Membership.FOUNDED;
     }
 
-    /** Whether that peer last reported that it is a voter. */
+    /** Whether the given peer last reported that it is a voter. */
     public boolean isVoter(PeerId peer) {
         MembershipStatus status = heard.get(peer);
         return status != null && status.membership() == Membership.FOUNDED;
     }
 
     /**
-     * Tries to bootstrap or join an ensemble. Call at startup and on every tick until this peer has an ensemble. The
-     * peer of a single-peer ensemble bootstraps by itself.
+     * Tries to bootstrap or join an ensemble. Call at startup and on every tick until this peer has an ensemble. If this is the only configured peer, it bootstraps alone.
      */
     public void start(Callbacks callbacks) {
         advance(callbacks);
     }
 
     /**
-     * Called when the peers that are not founders have had enough time to report an existing ensemble. The bootstrap
+     * Called when the peers not named in {@code --found} have had enough time to report an existing ensemble. The bootstrap
      * may now proceed without hearing from them.
      */
     public void onWaitElapsed(Callbacks callbacks) {
@@ -225,7 +225,7 @@ public final class Bootstrap {
             callbacks.reject(
                     from,
                     "peer " + from + " belongs to ensemble " + Long.toHexString(status.ensembleId())
-                            + ", but this peer belongs to " + Long.toHexString(ensembleId));
+                            + ", but this peer belongs to ensemble " + Long.toHexString(ensembleId));
             return;
         }
         heard.put(from, status);
@@ -299,7 +299,7 @@ public final class Bootstrap {
         }
     }
 
-    /** Maps each restored peer to its backup. Covers this peer and the peers that have not finished bootstrapping. */
+    /** Maps each restored peer to its backup. Only this peer and the peers that have not finished bootstrapping are included. */
     private SortedMap<PeerId, InitialState> backups() {
         SortedMap<PeerId, InitialState> backups = new TreeMap<>();
         heard.forEach((peer, status) -> {
@@ -315,7 +315,7 @@ public final class Bootstrap {
         return backups;
     }
 
-    /** Returns the most recently restored backup among the founders; null if no founder was restored from a backup. */
+    /** Returns the most recently restored backup among the initial members; null if none of them was restored from a backup. */
     private @Nullable InitialState foundersBackup() {
         return backups().entrySet().stream()
                 .filter(backup -> founders.contains(backup.getKey()))
@@ -335,19 +335,19 @@ public final class Bootstrap {
                 .toList();
         if (!elsewhere.isEmpty()) {
             return "this peer was restored from a backup, but peers " + elsewhere + " already belong to an ensemble. To"
-                    + " restore the backup, stop those peers, empty their data directories and start them again. To"
-                    + " keep their data, empty this peer's data directory";
+                    + " restore the backup, stop those peers, empty their data directories and start them"
+                    + " again. To keep the existing ensemble's data instead, empty this peer's data directory";
         }
         SortedMap<PeerId, InitialState> backups = backups();
         if (backups.values().stream().map(InitialState::fingerprint).distinct().count() > 1) {
             return "peers " + backups.keySet()
-                    + " were not all restored from the same backup. Stop those with the wrong"
-                    + " one, empty their data directories and start them again";
+                    + " were not all restored from the same backup. Stop the peers that have the wrong backup,"
+                    + " empty their data directories and start them again";
         }
         return backups.isEmpty() || foundersBackup() != null
                 ? null
                 : "peers " + backups.keySet() + " were restored from a backup, but --found names only " + founders
-                        + ". Start all peers with a --found that names a restored peer";
+                        + ". Add a restored peer to --found and restart all peers";
     }
 
     private boolean excludesOwnBackup(MembershipStatus other) {

@@ -7,8 +7,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no unsafe recovery or rollback has happened since this peer last took part in the ensemble. Only then
- * does consensus guarantee that every leader has all entries that this peer has committed. After {@code --accept-loss} or the
+ * Checks that no unsafe recovery or rollback has happened since this peer last took part in the ensemble. Only if neither has happened does consensus guarantee that every leader has all entries that this peer has committed. After {@code --accept-loss} or the
  * rollback of a data directory, a leader may lack some of those entries.
  */
 public final class ContinuityCheck {
@@ -22,8 +21,8 @@ public final class ContinuityCheck {
      * RolePeer#precedesAnyLoss}
      */
     public static boolean isUnbroken(LinkedPeer peer, LongPredicate isSafe) {
-        // A non-voter fails the check. It may have lost its vote because a configuration forced by unsafe recovery was
-        // overruled, and may then hold the only copy of the writes made under that configuration.
+        // Return false if this peer is not a voter. It may have lost its vote when an unsafe recovery was overruled. In
+        // that case, it may hold the only copy of the writes made after that recovery.
         if (!peer.bootstrap.isVoter() || !isOrdinary(peer.voterTracker.members(), isSafe)) {
             return false;
         }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks reports that a second process is using this peer's id. If this peer has just started or is not serving, it
- * stays out of elections for a while after a report. Otherwise, clones of two data directories could elect a second
+ * stays out of elections for a while after a report. Without this rule, clones of two data directories could elect a second
  * leader while the real ensemble is serving. If this peer is serving and has been up for a while, it ignores the
  * report, because the other process may be the clone.
  */
@@ -29,10 +29,7 @@ public final class DuplicateIdGuard {
         return isNew;
     }
 
-    /**
-     * Clears the report once the reporting peer accepts a link from this peer, which shows that the duplicate process
-     * is no longer connected there.
-     */
+    /** Clears a duplicate-id report when the peer that made the report accepts this peer's connection. The accepted connection shows that the other process with this id has disconnected from that peer. */
     public void linkedWith(PeerId peer) {
         if (peer.equals(reportedBy)) {
             reportedBy = null;

@@ -97,7 +97,7 @@ public final class Ensemble {
         return memberListStored && !addresses.containsKey(self);
     }
 
-    /** Appends the other peers' addresses to a message for the operator. */
+    /** Returns {@code note}, a message for the operator, with the other peers' addresses appended. */
     public @Nullable String withAddresses(@Nullable String note) {
         if (note == null || addresses.isEmpty() || others().isEmpty()) {
             return note;

@@ -24,7 +24,7 @@ public final class ForeignContacts {
         }
     }
 
-    /** The latest contact with each peer. The map's size is bounded by the number of valid peer ids. */
+    /** The latest rejected connection to or from each peer. The map's size is bounded by the number of valid peer ids. */
     private final Map<PeerId, Contact> contacts = new TreeMap<>();
 
     private long now;
@@ -38,7 +38,7 @@ public final class ForeignContacts {
     /**
      * Records a rejected connection with a peer of another ensemble.
      *
-     * @param ticks how long until the contact expires, unless it is repeated
+     * @param ticks how long to remember the rejection; another rejection restarts this period
      */
     public void recordContact(PeerId peer, long ensembleId, boolean claims, int ticks) {
         contacts.put(peer, new Contact(ensembleId, claims, now + ticks));
@@ -71,8 +71,8 @@ public final class ForeignContacts {
     /** Why {@link #allowsBootstrap} is false. */
     String whyNoBootstrap() {
         return isClaimed()
-                ? claim() + ", so this peer does not start a new one. To rejoin, restart this peer with all members in"
-                        + " --ensemble. To start a new ensemble, stop those peers first"
+                ? claim() + ", so this peer will not start a new ensemble. To rejoin, restart this peer with"
+                        + " all members in --ensemble. To start a new ensemble, stop those peers first"
                 : "waiting briefly for connections from an existing ensemble before starting a new one";
     }
 
@@ -81,9 +81,9 @@ public final class ForeignContacts {
      * member.
      */
     public String whySuspended() {
-        return claim() + ", but its data belongs to another ensemble, so it has stopped serving. To rejoin, move its"
-                + " data directory away and restart it with all members in --ensemble. To keep its data, stop those"
-                + " peers";
+        return claim() + ", but this peer's data belongs to another ensemble. This peer has stopped serving. To"
+                + " rejoin those peers, move this peer's data directory away and restart with all members in"
+                + " --ensemble. To keep this peer's data instead, stop those peers";
     }
 
     private String claim() {
@@ -100,8 +100,9 @@ public final class ForeignContacts {
             return null;
         }
         if (count() == 0) {
-            return "peers " + contacts.keySet() + " do not count this peer as a member: if it was removed, stop it"
-                    + " now; if it is new, add it with `fluxkeeper ensemble` or list it in those peers' --ensemble";
+            return "peers " + contacts.keySet() + " do not count this peer as a member. If this peer was"
+                    + " removed, stop it now. If this peer is new, add it with `fluxkeeper ensemble` or list it"
+                    + " in those peers' --ensemble";
         }
         List<String> peers = contacts.entrySet().stream()
                 .filter(contact -> contact.getValue().isForeign())

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the restored backup that an ensemble is bootstrapped from. This record is encoded in the ensemble id.
- * Every founder persists that id, so even a founder that lacks the backup remembers which backup the ensemble starts
+ * Every initial member persists that id, so even a member that lacks the backup remembers which backup the ensemble starts
  * from. An id that encodes a backup is even and has bit 62 set; all other ids are odd or small.
  *
  * @param fingerprint identifies the backup
@@ -46,7 +46,7 @@ public record InitialState(int fingerprint, long epoch) {
     }
 
     /**
-     * Whether a peer restored to {@code other} can follow a leader restored to this state. Both must have the same
+     * Whether a leader with this initial state can lead a follower whose initial state is {@code other}. Both peers must have the same
      * backup, and the follower's restore must not be later than the leader's.
      */
     public boolean supersedes(InitialState other) {

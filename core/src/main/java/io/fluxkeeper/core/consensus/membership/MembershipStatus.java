@@ -18,7 +18,7 @@ public record MembershipStatus(Membership membership, long ensembleId) implement
         return Lane.LIVE;
     }
 
-    /** Writes the message without a tag. */
+    /** Writes the message without its leading type tag. */
     public void writeTo(BinaryWriter out) {
         out.writeByte(membership.ordinal()).writeLong(ensembleId);
     }

@@ -54,7 +54,7 @@ public record PersistedMembership(
         return hasMemberList && members != null && !members.quorum().isReachedWhere(self::equals);
     }
 
-    /** Returns a copy which records that there is a member list. */
+    /** Returns a copy with {@code hasMemberList} set to true. */
     public PersistedMembership withMemberList() {
         return hasMemberList ? this : new PersistedMembership(members, boots, met, lossAccepted, true);
     }

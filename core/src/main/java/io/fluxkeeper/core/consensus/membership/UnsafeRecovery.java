@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Unsafe recovery ({@code --accept-loss}). Recovery starts when this peer or a connected peer was started with the
  * flag, and no leader appears within a timeout. The connected peer with the newest data then forces a configuration
- * with itself as the only voter. A peer without data does so only if it has no other peer to contact. Recovery never
+ * with itself as the only voter. A peer without data forces a configuration only if it has no other peer to contact. Recovery never
  * starts while a connected peer is serving.
  */
 public final class UnsafeRecovery {
@@ -81,7 +81,9 @@ public final class UnsafeRecovery {
     public String newestPeerNote() {
         Holder best = newest();
         Zxid last = best.position().last();
-        return last.value() == 0 ? "" : "; currently that is peer " + best.peer() + ", which has changes up to " + last;
+        return last.value() == 0
+                ? ""
+                : ". The newest data is currently on peer " + best.peer() + ", which has changes up to " + last;
     }
 
     private Holder newest() {

@@ -33,16 +33,10 @@ public final class VoterTracker {
         /** Persists the membership state, then sends it to all connected peers. */
         void persistMembership(PersistedMembership memory);
 
-        /**
-         * Called when peer {@code by} has seen a boot that this data directory lacks: the directory was cloned or
-         * rolled back.
-         */
+        /** Called when this data directory turns out to be cloned or rolled back: peer {@code by} remembers a boot of this peer that the directory has no record of. */
         void onRollbackDetected(PeerId by);
 
-        /**
-         * Called when a message from peer {@code to} overrules a forced configuration that this peer created or
-         * followed.
-         */
+        /** Called when this peer abandons a configuration forced by unsafe recovery, because the configuration reported by peer {@code to} takes precedence. */
         void onForcedConfigOverruled(PeerId to);
     }
 
@@ -111,8 +105,9 @@ public final class VoterTracker {
         return leftOut.isEmpty()
                 ? ""
                 : "members " + leftOut
-                        + " are missing from this peer's --ensemble. If one of them is the leader, this"
-                        + " peer cannot serve until a majority of peers is restarted without them in --ensemble";
+                        + " are missing from this peer's --ensemble. This peer cannot serve while one of those"
+                        + " members is the leader. To remove them, restart a majority of the peers with an"
+                        + " --ensemble that omits them";
     }
 
     /** A message for the operator if this peer was removed from the member list; otherwise empty. */
@@ -134,7 +129,7 @@ public final class VoterTracker {
         change(persisted.withMemberList(), callbacks);
     }
 
-    /** Whether a member list is stored, but the replica has not yet passed it to consensus since startup. */
+    /** Whether the tree has a member list that consensus has not received yet. The replica passes the list on after startup. */
     boolean awaitsMemberList() {
         return persisted.hasMemberList() && !ensemble.hasMemberList();
     }

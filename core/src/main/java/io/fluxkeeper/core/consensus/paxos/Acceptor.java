@@ -43,7 +43,7 @@ final class Acceptor {
         return true;
     }
 
-    /** Sends a promise with one page of the accepted values. */
+    /** Sends the candidate a Promise message that lists one page of the values this peer has accepted. */
     void report(PeerId to, PaxosMessage.Prepare prepare) {
         List<DurableRecord.Accepted> page = new ArrayList<>();
         long bytes = 0;
@@ -79,7 +79,7 @@ final class Acceptor {
     }
 
     /**
-     * Sends a Nack and returns true if the ballot is below the promised one. The proposer must then give up or retry
+     * If the ballot is below the promised one, sends a Nack and returns true. The proposer must then give up or retry
      * with a higher ballot.
      */
     boolean rejectIfLower(PeerId from, Ballot ballot) {

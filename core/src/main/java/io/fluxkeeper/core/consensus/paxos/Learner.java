@@ -44,7 +44,7 @@ final class Learner {
         }
         Invariant.check(
                 ours.isEmpty() || ours.getAsLong() == chain,
-                "the decided log differs from the leader's at or before %s",
+                "this peer's decided log differs from the leader's at or before %s",
                 last);
         return null;
     }
@@ -55,7 +55,7 @@ final class Learner {
             List<ReplicatedEntry> entries = peer.log.history().after(fetch.after(), peer.limits.messageBytesMax());
             if (entries.isEmpty() || entries.get(entries.size() - 1).zxid().equals(peer.log.decided())) {
                 peer.snapshots.release(to);
-            } // otherwise keep the log retained, because the candidate will fetch more
+            } // otherwise keep retaining the log, because the candidate will fetch more entries
             peer.send(to, new PaxosMessage.Learn(fetch.ballot(), entries));
         } else {
             peer.snapshots.release(to);

@@ -25,8 +25,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     private final Learner learner;
 
     /**
-     * Heartbeats that arrived before their sender's voting configuration. They are handled once the configuration
-     * arrives, because it determines whether this peer may follow the sender.
+     * Heartbeats that arrived before their sender's voting configuration. They are handled later, because the sender's configuration determines whether this peer may follow the sender.
      */
     private final Map<PeerId, PaxosMessage.Heartbeat> deferredHeartbeats = new TreeMap<>();
 
@@ -86,14 +85,14 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         }
     }
 
-    /** Phase 1b. After a new promise, this peer leaves its role and gives the candidate time to become the leader. */
+    /** Responds to a candidate's Prepare (Paxos phase 1b). After promising a new ballot, this peer leaves its role and gives the candidate time to become the leader. */
     private void prepare(PeerId from, PaxosMessage.Prepare prepare) {
         boolean isNew = prepare.ballot().isAbove(peer.log.promised());
         if (!acceptor.promise(from, prepare, current().hasLiveLeader())) {
             return;
         }
         if (isNew) {
-            peer.snapshots.release(from); // a running transfer belongs to the candidate's previous ballot
+            peer.snapshots.release(from); // abort any snapshot transfer for the candidate's previous ballot
             peer.startElection("peer " + from + " started an election with ballot " + prepare.ballot());
             if (current() instanceof PaxosLooking looking) {
                 looking.await(from);
@@ -103,7 +102,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     }
 
     /**
-     * Handles a heartbeat from an elected leader. This peer follows the sender unless it has promised a higher ballot.
+     * Handles a heartbeat from an elected leader. This peer follows the sender only if the sender's ballot is at least as high as this peer's promise.
      */
     private void heartbeat(PeerId from, PaxosMessage.Heartbeat heartbeat) {
         Boolean mayLead = peer.mayLead(from);

@@ -17,7 +17,7 @@ final class PaxosDurability {
 
     private record Mark(long batch, long tick) {}
 
-    /** The batches that are not durable yet, oldest first. */
+    /** The journal batches that are not durable yet, oldest first. */
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
     /** The slot records in the batches that are not durable yet, oldest first. */
     private final ArrayDeque<Written> written = new ArrayDeque<>();
@@ -34,7 +34,7 @@ final class PaxosDurability {
         tick = stepTick;
     }
 
-    /** Records a write to this batch. */
+    /** Notes that a record was added to the given journal batch. */
     void written(long batch) {
         lastWritten = batch;
         if (marks.isEmpty() || marks.getLast().batch() != batch) {
@@ -42,13 +42,13 @@ final class PaxosDurability {
         }
     }
 
-    /** Records that the slot's value was written to this batch. */
+    /** Records that the slot's value was written to the given journal batch. */
     void written(Zxid slot, long batch) {
         written.addLast(new Written(batch, slot));
         waiting.put(slot, batch);
     }
 
-    /** Records that this batch installs the snapshot. */
+    /** Records that the given journal batch installs the snapshot. */
     void installs(long batch, Input.SnapshotFetched state) {
         installs.addLast(new Install(batch, state));
     }
@@ -59,7 +59,7 @@ final class PaxosDurability {
         waiting.clear();
     }
 
-    /** Records that this batch and all earlier ones are durable. */
+    /** Records that the given journal batch and all earlier ones are durable. */
     void persisted(long batch) {
         durableBatch = Math.max(durableBatch, batch);
         while (!marks.isEmpty() && marks.getFirst().batch() <= batch) {
@@ -75,7 +75,7 @@ final class PaxosDurability {
         return batch <= durableBatch;
     }
 
-    /** The most recently written batch; -1 before the first. */
+    /** The most recently written journal batch; -1 before the first. */
     long lastWritten() {
         return lastWritten;
     }

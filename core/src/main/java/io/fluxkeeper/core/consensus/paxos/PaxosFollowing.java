@@ -35,7 +35,7 @@ final class PaxosFollowing implements PaxosRole {
     private long progressAt;
     /** The last slot acknowledged to the leader. */
     private Zxid acknowledged = Zxid.ZERO;
-    /** The last decided slot when this session started. */
+    /** The last decided slot at the time this follower joined the leader. */
     private Zxid joinedAt = Zxid.ZERO;
 
     private int accepted;
@@ -194,7 +194,7 @@ final class PaxosFollowing implements PaxosRole {
         for (byte[] payload : accept.payloads()) {
             if (!acceptor.accept(ballot, acceptor.nextOfRun(), payload)) {
                 peer.startElection(
-                        "leader " + leader + " uses ballot " + ballot + ", but this peer has promised a higher one");
+                        "leader " + leader + " uses ballot " + ballot + ", but this peer has promised a higher ballot");
                 return;
             }
             accepted++;
@@ -239,7 +239,7 @@ final class PaxosFollowing implements PaxosRole {
         }
     }
 
-    /** Returns whether this session accepts the snapshot. If not, the caller discards its file. */
+    /** Returns whether this follower accepts the downloaded snapshot. If not, the caller deletes the snapshot file. */
     boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
         if (!learner.awaits(fetched.transfer())) {
             return false;

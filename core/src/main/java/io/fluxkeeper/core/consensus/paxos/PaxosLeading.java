@@ -18,7 +18,7 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
     private final Ballot ballot;
     private final Replication replication;
     private final long since;
-    /** The last slot for which phase 1 found a value. */
+    /** The highest slot for which this leader found a previously accepted value in Paxos phase 1. */
     private final Zxid foundLast;
 
     private boolean serving;

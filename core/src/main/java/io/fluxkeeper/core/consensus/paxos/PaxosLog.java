@@ -67,7 +67,8 @@ final class PaxosLog implements BroadcastLog {
         for (DurableRecord.Accepted vote : recovered.accepted()) {
             Invariant.check(
                     vote.slot().isAfter(history.last()) && vote.ballot() <= promised.number(),
-                    "recovered proposal %s (slot@ballot) must be after the log end %s and not above promised ballot %s",
+                    "invalid proposal %s (slot@ballot) in the journal: its slot must be after the last decided"
+                            + " slot %s, and its ballot must not exceed the promised ballot %s",
                     vote,
                     history.last(),
                     promised);
@@ -208,12 +209,12 @@ final class PaxosLog implements BroadcastLog {
         return lastAcceptedBallot;
     }
 
-    /** The end of the current run: every slot up to this one is either decided or accepted under the current ballot. */
+    /** The highest slot up to which every slot is either decided or accepted under the current ballot. */
     Zxid runEnd() {
         return runEnd;
     }
 
-    /** Like {@link #runEnd}, but only counting slots that are locally durable. */
+    /** The highest slot up to which every slot is decided or accepted under the current ballot, counting only slots that are durable on this peer's disk. */
     Zxid durableRunEnd() {
         Zxid first = durability.firstSlotNotDurable();
         return first == null || first.isAfter(runEnd) ? runEnd : AcceptedTail.previous(first);

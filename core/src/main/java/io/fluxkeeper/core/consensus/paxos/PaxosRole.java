@@ -9,7 +9,7 @@ interface PaxosRole extends PeerRole, PaxosMessage.Handler {
     /** The ballot under which this peer leads or follows; null if it has no leader. */
     @Nullable Ballot ballot();
 
-    /** Whether this peer is the leader or has a live one, in which case it does not support other candidates. */
+    /** Whether this peer is the leader or follows a live leader. If so, this peer does not support other candidates. */
     boolean hasLiveLeader();
 
     default void linkUp(PeerId peer) {}

@@ -23,7 +23,7 @@ final class PaxosSnapshotTransfers {
      * One snapshot transfer.
      *
      * @param followerSession the receiver's session
-     * @param pinned the snapshot's zxid; null until the host has pinned the snapshot
+     * @param pinned the snapshot's zxid; null until the store has opened the snapshot
      */
     private record OutgoingSnapshot(
             long transfer,
@@ -35,7 +35,7 @@ final class PaxosSnapshotTransfers {
         this.peer = peer;
     }
 
-    /** Starts a transfer, unless one is already running for this session. */
+    /** Starts a snapshot transfer, unless one is already running for this follower session. */
     void start(PeerId to, PaxosFollowerSession session) {
         OutgoingSnapshot before = outgoing.get(to);
         if (before != null && before.followerSession().equals(session)) {
@@ -73,9 +73,8 @@ final class PaxosSnapshotTransfers {
     }
 
     /**
-     * Called when the replica has released a snapshot. If the snapshot was never pinned, the replica could not open it,
-     * so the transfer is aborted. Otherwise the log stays retained, because the receiver may still need the entries
-     * after the snapshot.
+     * Called when the replica has closed a snapshot or failed to open it. A failure to open aborts the transfer.
+     * Otherwise this peer keeps retaining the log, because the receiver may still need the entries after the snapshot.
      */
     void released(long transfer) {
         Map.Entry<PeerId, OutgoingSnapshot> found = of(transfer);
@@ -84,10 +83,7 @@ final class PaxosSnapshotTransfers {
         }
     }
 
-    /**
-     * Whether peer {@code by} has installed the snapshot that was sent to it. {@code decided} is the end of that peer's
-     * log.
-     */
+    /** Whether peer {@code by}, whose decided log ends at {@code decided}, has installed the snapshot sent to it. */
     boolean hasInstalled(PeerId by, Zxid decided) {
         OutgoingSnapshot snapshot = outgoing.get(by);
         return snapshot != null

@@ -43,7 +43,7 @@ final class Proposer implements PaxosRole {
     /** The peer from which this candidate is fetching decided entries; null if no fetch is in progress. */
     private @Nullable PeerId source;
 
-    /** An acceptor's promise, accumulated page by page. */
+    /** An acceptor's promise and its reported votes, which may arrive in several messages. */
     private static final class Report {
         final List<DurableRecord.Accepted> votes = new ArrayList<>();
         Zxid nextPage;
@@ -192,7 +192,7 @@ final class Proposer implements PaxosRole {
             return;
         }
         String error = learn.entries().isEmpty()
-                ? "peer " + sender + " reported decided log entries, but sent none when they were requested"
+                ? "peer " + sender + " did not send the decided log entries that it had reported"
                 : learner.learn(learn.entries());
         if (error != null) {
             abandonCandidacy(error);
@@ -223,7 +223,7 @@ final class Proposer implements PaxosRole {
         }
     }
 
-    /** Returns whether this candidate accepts the snapshot. If not, the caller discards its file. */
+    /** Returns whether this candidate accepts the snapshot. If not, the caller discards the snapshot file. */
     boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
         PeerId sender = source;
         if (sender == null || !learner.awaits(fetched.transfer())) {

@@ -55,7 +55,7 @@ final class Replication {
                                 + after);
                 return false;
             }
-            // A value may exceed the window only if nothing else is in flight.
+            // A value may exceed the send window only if nothing else is in flight.
             if (values.isEmpty() || values.get(0).size() > windowLeft && follower.inFlightBytes() > 0) {
                 return true;
             }

@@ -57,8 +57,8 @@ final class Discovery {
     private void restartIfStuck() {
         if (!done && leading.isQuorum(follower -> true) && !leading.isQuorum(this::canCount)) {
             peer.startElection("epoch " + epoch
-                    + " has no quorum: followers reconnected after promising it,"
-                    + " and their repeated promises do not count. Retrying with a new epoch");
+                    + " has no quorum: some followers reconnected during discovery,"
+                    + " so their promises cannot be counted. Retrying with a new epoch");
         }
     }
 

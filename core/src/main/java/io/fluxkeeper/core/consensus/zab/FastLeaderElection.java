@@ -25,10 +25,7 @@ final class FastLeaderElection implements ZabRole {
      * slow.
      */
     private final boolean yields;
-    /**
-     * The peer that this peer votes for first. Normally that is this peer itself; after a leader transfer, it is the
-     * chosen successor.
-     */
+    /** This peer's initial vote: normally its own id, but the chosen successor's id after a leader transfer. */
     private PeerId firstChoice;
 
     /** The votes of LOOKING peers in this round. */
@@ -201,8 +198,8 @@ final class FastLeaderElection implements ZabRole {
     }
 
     /**
-     * Whether the vote comes from a peer that elected candidate {@code id} in the current round and already follows it.
-     * Such a peer still counts as voting for the candidate.
+     * Whether the sender of {@code theirVote} already follows candidate {@code id}, having elected it in the current
+     * round. Such a peer still counts as voting for the candidate.
      */
     private boolean stillVotesFor(PeerId id, Vote theirVote) {
         Candidate candidate = theirVote.candidate();
@@ -213,8 +210,8 @@ final class FastLeaderElection implements ZabRole {
     }
 
     /**
-     * The connected voters. Observers and a leader that was just removed never vote, so the election must not wait for
-     * them.
+     * Returns the connected voters. The result excludes observers and a leader that was just removed from the ensemble:
+     * they never vote, so the election must not wait for them.
      */
     private Set<PeerId> reachableVoters() {
         Set<PeerId> reachable = new TreeSet<>(peer.linked());
@@ -306,7 +303,7 @@ final class FastLeaderElection implements ZabRole {
     @Override
     public void endOfBatch() {}
 
-    // During an election, the following messages are stale ones from an earlier leadership, so they are ignored.
+    // The messages handled below are ignored: during an election, they can only be left over from an earlier leader.
 
     @Override
     public void onLeaderInfo(PeerId from, ZabMessage.LeaderInfo info) {}

@@ -20,7 +20,7 @@ final class FollowerSynchronization {
     private @Nullable StagedSync stage;
     /** A NEWLEADER that is waiting for the snapshot download to finish. */
     private ZabMessage.@Nullable NewLeader waitingNewLeader;
-    /** The position last reported to the leader; null before the first report. */
+    /** The last received zxid that this follower has reported to the leader; null before the first report. */
     private @Nullable Zxid lastReported;
 
     FollowerSynchronization(ZabPeer peer, PeerId leader) {
@@ -108,7 +108,7 @@ final class FollowerSynchronization {
 
     @Nullable String end(ZabMessage.NewLeader newLeader) {
         if (stage == null || !stage.endsAt(newLeader.last(), newLeader.chain())) {
-            return "NEWLEADER at " + newLeader.last() + " does not match the entries received";
+            return "NEWLEADER at zxid " + newLeader.last() + " does not match the entries received";
         }
         waitingNewLeader = newLeader;
         return null;
@@ -150,8 +150,8 @@ final class FollowerSynchronization {
 
     /**
      * Reports to the leader which entries have arrived. The first report is sent even if no entry has arrived, because
-     * it also confirms a TRUNC. Reports stop after NEWLEADER. The leader's send window then stops advancing, so this
-     * peer has to stage at most one more window of entries.
+     * it also confirms a TRUNC. Reports stop after NEWLEADER. The leader's send window then stops advancing, which
+     * limits the entries that this peer must still buffer to one window.
      */
     void sendProgress(ZabFollowerSession session) {
         if (stage != null

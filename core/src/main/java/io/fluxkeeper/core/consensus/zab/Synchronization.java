@@ -133,9 +133,9 @@ final class Synchronization {
     }
 
     /**
-     * Called when the replica has released a snapshot. If the snapshot was never pinned, the replica could not open it,
-     * so the leader drops the follower. Otherwise the log stays retained, because the follower may still need the
-     * entries after the snapshot.
+     * Called when the replica has closed a snapshot or failed to open it. After a failure to open, the leader drops the
+     * follower. Otherwise the leader keeps retaining the log, because the follower may still need the entries after the
+     * snapshot.
      */
     void snapshotReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
@@ -236,13 +236,13 @@ final class Synchronization {
             }
             List<ReplicatedEntry> entries =
                     history().after(follower.sent(), Math.min(windowLeft, peer.limits.messageBytesMax()));
-            // An entry may exceed the window only if nothing else is in flight.
+            // An entry may exceed the send window only if nothing else is in flight.
             if (entries.get(0).size() > windowLeft && follower.inFlightBytes() > 0) {
                 return;
             }
             Invariant.check(
                     entries.get(0).previous().equals(follower.sent()),
-                    "gap in the log after zxid %s, the last entry sent to a follower",
+                    "cannot replicate to a follower: the leader's log has a gap after zxid %s",
                     follower.sent());
             peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), entries));
             entries.forEach(follower::sent);

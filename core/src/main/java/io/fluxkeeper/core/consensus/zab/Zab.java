@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Zab extends RolePeer<ZabRole> {
     private final ZabPeer peer;
 
-    /** Creates a peer of an ensemble that is bootstrapped by all its configured peers. */
+    /** Creates a peer. If the ensemble is new, all configured peers must agree to bootstrap it. */
     public Zab(Ensemble ensemble, ZabTiming timing, RecoveredLog recovered, ZabLimits limits, long freshEnsembleId) {
         this(ensemble, timing, recovered, limits, ensemble.peers(), freshEnsembleId);
     }

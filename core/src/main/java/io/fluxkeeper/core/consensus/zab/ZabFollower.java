@@ -7,7 +7,9 @@ import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 
 /** The leader's view of a Zab follower and its progress through the phases. */
 final class ZabFollower extends Follower {
-    /** The follower's session number. */
+    /**
+     * How many times the follower has started following a leader. The number identifies its session with this leader.
+     */
     final long join;
     /** The highest epoch that the follower had promised when it joined. */
     final long acceptedEpoch;
@@ -38,7 +40,7 @@ final class ZabFollower extends Follower {
         EPOCH_ACKED,
         /** TRUNC sent; the follower confirms it with its first progress report. */
         TRUNC_OFFERED,
-        /** Waiting for the host to pin a snapshot. */
+        /** Waiting for the store to open the snapshot that will be sent to the follower. */
         AWAITING_SNAPSHOT,
         /** Sending the initial history. */
         SYNCING,

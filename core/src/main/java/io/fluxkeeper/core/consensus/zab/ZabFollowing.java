@@ -207,8 +207,8 @@ final class ZabFollowing implements ZabRole {
     }
 
     /**
-     * Rejects a snapshot that is older than this peer's state. Retries a few times before assuming divergence, because
-     * a leader's checkpoint may briefly lag behind its log.
+     * Rejects a snapshot that is older than this peer's state. A leader's checkpoint may briefly lag behind its log, so
+     * the follower retries a few times before it concludes that the logs have diverged.
      */
     private void rejectOlderSnapshot(Zxid offered) {
         if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
@@ -344,7 +344,7 @@ final class ZabFollowing implements ZabRole {
         }
     }
 
-    /** Returns whether this synchronization accepts the snapshot. If not, the caller discards its file. */
+    /** Returns whether this synchronization accepts the snapshot. If not, the caller discards the snapshot file. */
     boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
         if (!synchronization.awaits(fetched.transfer())) {
             return false;

@@ -200,7 +200,7 @@ final class ZabLog implements BroadcastLog {
                 epoch == acceptedEpoch, "cannot follow epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
         Invariant.check(
                 !committed.isAfter(stage.end()),
-                "the log of the leader of epoch %d ends at %s, but this peer has committed up to %s",
+                "cannot follow epoch %d: the leader's log ends at %s, but this peer has committed up to %s",
                 epoch,
                 stage.end(),
                 committed);
@@ -216,7 +216,7 @@ final class ZabLog implements BroadcastLog {
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
         Invariant.check(
                 openBatch() == batch,
-                "synchronization with the leader must be atomic, but was split over journal batches %d and %d",
+                "synchronization with the leader must be atomic, but was split across journal batches %d and %d",
                 batch,
                 openBatch());
     }
@@ -246,9 +246,9 @@ final class ZabLog implements BroadcastLog {
     }
 
     /**
-     * Lowers the durable position to a truncation point, and does the same for the position of each pending batch. The
-     * entries that replace the truncated ones can have lower zxids. If a pending batch kept its old, higher position,
-     * its fsync would mark the replacement entries as durable although they are in a later batch.
+     * Lowers the last durable zxid to {@code position} after a log truncation. Also lowers the last zxid of each
+     * journal batch that is awaiting its fsync. Otherwise that fsync could wrongly mark the replacement entries as
+     * durable: they are in a later batch, but can have lower zxids than the truncated entries.
      */
     private void limitDurable(Zxid position) {
         durable = Zxid.min(durable, position);
@@ -314,8 +314,8 @@ final class ZabLog implements BroadcastLog {
     }
 
     /**
-     * Delivers pending entries until the delivery budget of this input batch is used up, then resets the budget for the
-     * next input batch.
+     * Delivers pending committed entries, up to the limit for one input batch. Then resets that limit for the next
+     * batch.
      */
     @Override
     public void endOfBatch() {

@@ -97,7 +97,7 @@ public sealed interface ZabMessage extends PeerMessage {
     /**
      * Asks to follow the receiver.
      *
-     * @param join the sender's session number
+     * @param join how many times the sender has started following a leader; identifies the new follower session
      * @param acceptedEpoch the highest epoch that the sender has durably promised
      * @param voter whether the sender's promises and acknowledgements count
      */
@@ -139,7 +139,8 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /**
-     * Tells the follower to truncate its log after {@code to}, provided that it has that entry with this chain hash.
+     * Tells the follower to delete its log entries after {@code to}. The follower does so only if it has entry {@code
+     * to} with this chain hash.
      */
     record Trunc(ZabFollowerSession session, Zxid to, long chain) implements ZabMessage {
         @Override

@@ -23,10 +23,7 @@ final class ZabPeer extends LinkedPeer {
 
     private static final int EPOCHS_SKIPPED_MAX = 255;
 
-    /**
-     * The position of the lowest bit of {@code freshEnsembleId} that is used to choose the random
-     * {@link #epochsSkipped}.
-     */
+    /** How far {@code freshEnsembleId} is shifted right to obtain the random bits for {@link #epochsSkipped}. */
     private static final int RANDOM_BITS_AT = 40;
 
     /** The number of epochs that unsafe recovery skips, to get ahead of any epoch that other peers may be in. */
@@ -39,7 +36,7 @@ final class ZabPeer extends LinkedPeer {
 
     /** The current election round, like ZooKeeper's logicalClock. */
     long round;
-    /** The highest epoch reported by any peer. A new epoch must be higher, or that peer could not join it. */
+    /** The highest epoch reported by any peer. A new epoch must be higher, so that every peer can accept it. */
     long epochSeen;
 
     /**
@@ -106,7 +103,10 @@ final class ZabPeer extends LinkedPeer {
         return log;
     }
 
-    /** Sends the message once all records emitted so far are durable. Does nothing if the peer is not connected. */
+    /**
+     * Sends the message once all journal records emitted so far are durable. Does nothing if the recipient is not
+     * connected.
+     */
     void send(PeerId to, PeerMessage message) {
         send(to, message, Effect.When.DURABLE);
     }

@@ -111,7 +111,7 @@ public final class BlobLoader implements ReplicaProcessor {
         connections.send(connection, effect, takeAwaited());
         if (connections.countOf(connection) == HELD_MAX) {
             out.accept(new ReplicaEffect.CloseConnection(
-                    connection, HELD_MAX + " responses and events are waiting for disk reads"));
+                    connection, HELD_MAX + " responses and events (the limit) are waiting for disk reads"));
         }
     }
 
@@ -128,7 +128,7 @@ public final class BlobLoader implements ReplicaProcessor {
         connections.send(UNORDERED, effect, awaitedByAll);
     }
 
-    /** Holds all output to clients until the blobs that were just requested are loaded. */
+    /** Delays all replies and events for clients until the most recently requested blobs are loaded. */
     public void holdAll() {
         awaitedByAll = takeAwaited();
     }
@@ -141,7 +141,10 @@ public final class BlobLoader implements ReplicaProcessor {
         return subscriptions.countOf(subscription) > 0;
     }
 
-    /** Returns the number of the blob read that a newly built peer message must wait for; 0 for none. */
+    /**
+     * Returns the sequence number of the blob read that must finish before this newly built message is sent; 0 if the
+     * message need not wait.
+     */
     public long awaitedBy(PeerMessage message) {
         return message.lane() == PeerMessage.Lane.LOG ? forPeers.takeAwaited() : 0;
     }
@@ -168,7 +171,7 @@ public final class BlobLoader implements ReplicaProcessor {
     }
 
     /**
-     * Marks all blob reads up to this one as complete.
+     * Marks all blob reads with numbers up to {@code read} as complete.
      *
      * @return the subscriptions that may resume
      */

@@ -57,7 +57,8 @@ public final class BlobReader {
     /**
      * Performs the oldest pending read.
      *
-     * @return whether a read completed; false if none is pending, or the oldest is waiting for a repair
+     * @return whether a read completed; false if none is pending, or the oldest read is waiting for its blob to be
+     *     repaired
      */
     public boolean readNext() throws IOException {
         Pending first = first();

@@ -24,13 +24,13 @@ import java.util.function.Consumer;
  * Decides which peer to ask for a damaged blob, and when to declare the blob lost. A blob reference includes a
  * checksum, so a copy from any connected peer will do, and repair needs no leader.
  *
- * <p>Declaring a blob lost changes neither the replicated state nor the disk. It is therefore not final: every peer
- * that connects later is asked again.
+ * <p>Declaring a blob lost changes neither the replicated state nor the disk. A lost blob can therefore still be
+ * repaired: this peer requests it from every peer that connects later.
  */
 public final class BlobRepair implements ReplicaProcessor {
     static final int FETCH_VALUES_MAX = 256;
 
-    /** The size limit for one fetch. The last blob of a fetch may take the total above the limit. */
+    /** The target size of one fetch. Blobs are added to the request until their total size reaches this value. */
     static final int FETCH_BYTES_MAX = 8 << 20;
 
     /**
@@ -39,7 +39,10 @@ public final class BlobRepair implements ReplicaProcessor {
      */
     static final int ABSENT_PEER_WAIT_MILLIS = 5_000;
 
-    /** How often connected peers are asked again for lost blobs, since they may have repaired their copies. */
+    /**
+     * The interval at which this peer requests its lost blobs again. Other peers may have repaired their own copies of
+     * these blobs in the meantime.
+     */
     static final int RETRY_MILLIS = 30_000;
 
     /**
@@ -100,7 +103,7 @@ public final class BlobRepair implements ReplicaProcessor {
         context.state.tree().values().restore(name);
         if (condition == BlobCondition.DAMAGED) {
             damaged.add(name);
-            sources.values().forEach(source -> source.unasked.addFirst(name)); // fetch it first: a read may be waiting
+            sources.values().forEach(source -> source.unasked.addFirst(name)); // a read may be waiting for it
         }
     }
 
@@ -109,8 +112,8 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     /**
-     * Marks this peer's lost blobs in a newly installed snapshot. The snapshot arrives with marks for the blobs that
-     * the sender has lost. Those marks are replaced, because this peer may have lost different blobs.
+     * Updates the set of lost blobs after a snapshot is installed. The snapshot lists the blobs that its sender has
+     * lost, so this method replaces them with the blobs that this peer has lost.
      */
     @Override
     public void stateReplaced() {
@@ -158,8 +161,8 @@ public final class BlobRepair implements ReplicaProcessor {
 
     /**
      * Whether enough peers were asked to declare the damaged blobs lost. This is true if all peers are connected. It is
-     * also true if a quorum is connected and the links have been stable for a while. With fewer peers than a quorum,
-     * this peer serves no clients anyway, so waiting for more peers costs nothing.
+     * also true if a quorum is connected and the links have been stable for a while. Without a quorum the result is
+     * false: this peer serves no clients then, so waiting costs nothing.
      */
     private boolean hasQueriedEnoughPeers() {
         if (links.keySet().containsAll(context.config.ensemble().others())) {

@@ -43,7 +43,8 @@ final class HeldEffects {
     }
 
     /**
-     * Handles a failed blob read: drops the whole queue of each receiver that may be waiting for that blob.
+     * Handles a failed blob read: drops the whole queue of each receiver (connection or subscription) that may be
+     * waiting for that blob.
      *
      * @return the first dropped effect of each such receiver
      */
@@ -59,7 +60,7 @@ final class HeldEffects {
     }
 
     /**
-     * Marks all blob reads up to this one as complete.
+     * Marks all blob reads with numbers up to {@code read} as complete.
      *
      * @return the receivers whose queues are now empty
      */

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  */
 public final class AclDryRun {
     /**
-     * The maximum number of distinct denials (by client, permission and path) to remember. Once the limit is reached, a
-     * new denial is reported as if it had been seen before.
+     * The maximum number of distinct denials (by client, permission and path) to remember. Once the limit is reached,
+     * further denials are still reported, but are no longer flagged as first occurrences.
      */
     static final int REPORTED_MAX = 1_000;
 
@@ -48,7 +48,7 @@ public final class AclDryRun {
         }
         ZnodePath path = request.subject();
         if (path == null || !context.state.tree().hasAcls() || context.state.enforcesAcls()) {
-            return; // the common case
+            return; // the common case: ACL enforcement would change nothing
         }
         check(path.value(), request.permission(), identities);
         String used = QuotaPaths.usedIn(path.value());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OperatorPolicy {
     private static final String EXPOSED_PEER_PORT = "access control is in use, but the peer port accepts connections"
-            + " without TLS: any process that reaches it can take an absent member's id and copy all data."
+            + " without TLS: any process that reaches the port can impersonate an offline member and copy all data."
             + " Set tls.peers to required";
 
     private static final String HOW_TO_AUTHENTICATE =
@@ -92,15 +92,17 @@ public final class OperatorPolicy {
                 ? null
                 : new Denial(
                         ErrorCode.NOT_SERVING,
-                        "this peer has not joined a quorum yet, so it cannot tell whether you may " + action.description
-                                + "; try another peer");
+                        "this peer has not joined a quorum yet, so it cannot check your permission to "
+                                + action.description + "; try another peer");
     }
 
     public boolean allows(Action action, List<Identity> identities) {
         return check(action, identities) == null;
     }
 
-    /** Returns a warning if access control is in use but the peer port bypasses it; otherwise null. */
+    /**
+     * Returns a warning if access control is in use but the peer port accepts connections without TLS; otherwise null.
+     */
     public @Nullable String warning() {
         return local.peerPortExposed() && whyAccessControlled() != null ? EXPOSED_PEER_PORT : null;
     }
@@ -124,8 +126,8 @@ public final class OperatorPolicy {
     }
 
     /**
-     * Whether any znode other than {@code /zookeeper/config} has an ACL. In data imported from ZooKeeper, that znode
-     * has an ACL even if no user has ever set one.
+     * Whether any znode other than {@code /zookeeper/config} has an ACL. In data imported from ZooKeeper, {@code
+     * /zookeeper/config} has an ACL even if no user has ever set one.
      */
     private static boolean hasAcls(ZnodeTree tree) {
         Znode config = tree.get(WriteAuthorizer.CONFIG);

@@ -101,7 +101,7 @@ public final class ReplicaContext {
                 || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();
     }
 
-    /** The origin for transactions that this peer proposes itself, with no client waiting. */
+    /** Returns the origin to record in transactions that this peer proposes on its own, without a client request. */
     public Transaction.Origin ownOrigin() {
         return new Transaction.Origin(config.ensemble().self(), config.incarnation(), 0);
     }

@@ -19,7 +19,7 @@ public interface ReplicaOutput {
     void answer(Caller to, ServerReply reply);
 
     /**
-     * Replies to a ZooKeeper client, after all earlier output to its connection.
+     * Replies to a ZooKeeper client. The reply is sent after all earlier replies and events on the connection.
      *
      * @param applied the newest zxid that the client may be shown
      */

@@ -57,7 +57,7 @@ public sealed interface FifoRequest {
         }
     }
 
-    /** Submits each kind of logged request. */
+    /** A visitor that submits requests to the log, with one method per kind of {@link Logged} request. */
     interface Submitter<P> {
         void open(P pending, Connect request);
 
@@ -97,7 +97,7 @@ public sealed interface FifoRequest {
         }
     }
 
-    /** Answers each kind of local request. */
+    /** A visitor that answers requests locally, with one method per kind of {@link LocalRequest}. */
     interface Answerer<C> {
         ServerReply refuse(C client, Refuse request);
 
@@ -214,7 +214,7 @@ public sealed interface FifoRequest {
         }
     }
 
-    /** Several reads of the same state, each with its own result. */
+    /** A multi-read: several reads that all see the tree at the same zxid. Each read has its own result. */
     record ReadAll(List<ClientRequest.ReadRequest> requests) implements LocalRequest {
         public ReadAll {
             requests = List.copyOf(requests);

@@ -7,8 +7,8 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
  * The fixed configuration of a replica.
  *
  * @param ensemble the configured peers
- * @param incarnation a number that differs for each run of this peer. A write that an earlier run accepted may be
- *     applied after a restart, and this number keeps the write's reply from going to a client of the new run
+ * @param incarnation a number that changes each time this peer starts. A write accepted before a restart may be applied
+ *     after it, and this number keeps that write's reply from going to the wrong client
  * @param tickMillis the length of a tick, used to convert session timeouts and flush intervals
  * @param bounds the limits on the replica's queues
  * @param version the software version, shown in the status

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An action that a replica asks its host to perform. The host must perform effects in order. */
+/**
+ * An action that a replica asks its host (the server or the simulator) to perform. The host must perform effects in
+ * order.
+ */
 public sealed interface ReplicaEffect {
     /** Calls the handler method for this kind of effect. */
     void handledBy(Handler handler);
@@ -107,7 +110,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Close the link. */
+    /** Close the given connection to another peer. */
     record Disconnect(PeerId peer, long link, String reason) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -115,7 +118,10 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** This peer's log now requires that semantics version. Reject older peers, preferably during the handshake. */
+    /**
+     * Reports that this peer's log now requires {@code semanticsVersion}. The host should reject peers that do not
+     * support this version, preferably during the handshake.
+     */
     record VersionNeeded(int semanticsVersion) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -143,7 +149,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Send a ZooKeeper client the events of its watches. */
+    /** Send watch events to a ZooKeeper client. */
     record SendEvents(long connection, EventBatch.Selection events) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -182,7 +188,10 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Fetch these blobs from that peer, and make the received ones durable. Always report {@code FetchEnded}. */
+    /**
+     * Fetch these blobs from peer {@code from}, and store the received ones durably. Then report {@code FetchEnded},
+     * even if the fetch failed.
+     */
     record FetchBlobs(PeerId from, long link, List<BlobRef> names) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -248,7 +257,7 @@ public sealed interface ReplicaEffect {
     /**
      * Perform a step of a snapshot transfer.
      *
-     * @param local describes this peer's state, if the step fetches a snapshot
+     * @param local this peer's recent changes and free heap, used to validate and load a fetched snapshot
      */
     record StateTransfer(Effect.SnapshotStep step, LocalState local) implements ReplicaEffect {
         @Override
@@ -357,8 +366,8 @@ public sealed interface ReplicaEffect {
     /**
      * From now on, connect only to these peers. The map may include this peer itself.
      *
-     * @param peers each peer's address as {@code HOST:PORT}. An empty string means that the host keeps the address it
-     *     already has, as for a peer that is leaving the ensemble
+     * @param peers each peer's address as {@code HOST:PORT}. An empty string means that the peer's previous address
+     *     remains in use, for example for a peer that is leaving the ensemble
      */
     record PeersWanted(SortedMap<PeerId, String> peers) implements ReplicaEffect {
         public PeersWanted {

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** An event that the host passes to a replica. Connection, subscription and link numbers are never reused. */
+/**
+ * An event that the host (the server or the simulator) passes to a replica. Connection, subscription and link numbers
+ * are never reused.
+ */
 public sealed interface ReplicaInput {
     /** Calls the handler method for this kind of input. */
     void handledBy(Handler handler);
@@ -225,8 +228,8 @@ public sealed interface ReplicaInput {
     /**
      * A connection with a peer of another ensemble was rejected.
      *
-     * @param claims whether the foreign peer treats this peer as a member of its ensemble: it opened the connection
-     *     although this peer's configuration does not list it
+     * @param claims whether the remote peer considers this peer a member of the other ensemble. True if the remote peer
+     *     opened the connection and is not in this peer's configuration
      */
     record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
         @Override
@@ -321,7 +324,10 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** Back-pressure from the store: its queue has reached its limit, or has fallen below it again. */
+    /**
+     * Signals back-pressure from the store. {@code behind} is true when the store's queue has reached its limit, and
+     * false when the queue has fallen below the limit again.
+     */
     record StoreBehind(boolean behind) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -329,7 +335,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** Lets the host look at the replica between two inputs. The reader must be quick, and must not throw. */
+    /** Runs {@code reader} on the replica between two other inputs. The callback must be quick and must not throw. */
     record Inspect(Consumer<ReplicaInspector> reader) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * results are immutable.
  */
 public interface ReplicaInspector {
-    /** Whether the peer answers reads. If not, only the methods about connections may be called. */
+    /** Whether the peer currently answers reads. While this is false, callers may inspect only connections. */
     boolean servesReads();
 
     /** Returns the znode's metadata; null if the znode does not exist. */

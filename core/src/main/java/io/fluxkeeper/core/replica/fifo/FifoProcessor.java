@@ -65,8 +65,8 @@ public final class FifoProcessor
     private final Set<FifoQueue> held = new LinkedHashSet<>();
 
     /**
-     * The queues whose deferred writes are reconsidered at the end of this batch. A queue is added when it sends a
-     * reply, because the reply may unblock those writes.
+     * The queues that have sent a reply during this input batch. A reply may unblock a queue's deferred writes, so
+     * these queues are checked again at the end of the batch.
      */
     private final Set<FifoQueue> advanced = new LinkedHashSet<>();
 
@@ -236,7 +236,7 @@ public final class FifoProcessor
 
     private void submit(QueuedRequest pending) {
         if (pending.queue.isHeld()) {
-            hold(pending); // must not overtake the writes that are already held
+            hold(pending); // must not overtake the writes that are awaiting a retry
         } else if (!pending.queue.isEnded()) {
             ((FifoRequest.Logged) pending.input.request()).submittedBy(this, pending);
         }
@@ -284,7 +284,7 @@ public final class FifoProcessor
     private void answered(QueuedRequest pending, ServerReply reply) {
         FifoQueue queue = pending.queue;
         if (queue.isEnded() || pending.answer != null) {
-            return; // the connection is closing, or an earlier submission of this request was already answered
+            return; // the connection is closing, or this request already has its reply
         }
         ErrorCode refused = reply instanceof Refused why ? why.code() : null;
         if (refused != null && isRetryable(refused, queue)) {
@@ -365,7 +365,7 @@ public final class FifoProcessor
                 responseBudget.overdraw(queue.connection, head.answer);
             }
         } else {
-            end(queue, "not enough memory for responses: znodes grew while pipelined reads of them were queued");
+            end(queue, "not enough memory for responses: a queued read's result outgrew the memory reserved for it");
         }
     }
 
@@ -401,8 +401,8 @@ public final class FifoProcessor
             if (isFromAnotherHistory(head, opened)) {
                 end(
                         queue,
-                        "the client has seen a newer zxid than this ensemble has: either it used another ensemble,"
-                                + " or a backup was restored");
+                        "the client's last seen zxid is ahead of this ensemble: the client used another ensemble,"
+                                + " or this ensemble was restored from a backup");
                 return;
             }
             bySession.put(queue.session(), queue);
@@ -418,9 +418,9 @@ public final class FifoProcessor
     }
 
     /**
-     * Whether the client has seen a zxid from another history, such as another ensemble's. The transaction that opened
-     * or attached the session was logged after the client connected. A client of this history can therefore only have
-     * seen lower zxids.
+     * Whether the client has seen a zxid that this ensemble cannot have sent it, for example a zxid from another
+     * ensemble. The transaction that opened or attached the session was logged after the client connected, so any zxid
+     * that the client got from this ensemble must be lower.
      */
     private static boolean isFromAnotherHistory(QueuedRequest pending, ServerReply.SessionOpened opened) {
         return pending.input.request() instanceof FifoRequest.Connect connect
@@ -446,7 +446,7 @@ public final class FifoProcessor
         }
     }
 
-    /** Resubmits held writes, and closes connections that have waited too long. */
+    /** Resubmits temporarily rejected writes, and closes connections that have waited too long. */
     @Override
     public void tick() {
         if (!context.mayRead()) {

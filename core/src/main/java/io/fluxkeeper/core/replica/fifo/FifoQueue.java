@@ -43,8 +43,8 @@ public final class FifoQueue {
         boolean reserved;
 
         /**
-         * Whether the request is a {@link FifoRequest.Logged}. The flag avoids an {@code instanceof} test against that
-         * interface, which is slow when it fails, as it would for every read.
+         * Whether the request is a {@link FifoRequest.Logged}. The result is cached here because a failing {@code
+         * instanceof} test against an interface is slow, and the test would fail for every read.
          */
         boolean logged;
 
@@ -81,7 +81,7 @@ public final class FifoQueue {
 
     final long connection;
 
-    /** Receives the replies from other processors. */
+    /** The callback that is invoked when another processor replies to a queued request. */
     private final BiConsumer<QueuedRequest, ServerReply> answers;
 
     private final ArrayDeque<QueuedRequest> requests = new ArrayDeque<>();
@@ -177,7 +177,7 @@ public final class FifoQueue {
         if (answer instanceof ServerReply.SessionOpened opened) {
             session = opened.session();
             lastCxid = opened.lastCxid();
-            acked = lastCxid; // replies sent on an earlier connection are never requested again
+            acked = lastCxid; // the client never retries the writes of an earlier connection
         }
         if (head.cxid != 0) {
             Invariant.check(
@@ -221,12 +221,15 @@ public final class FifoQueue {
         return !held.isEmpty();
     }
 
-    /** How often the held writes have been resubmitted since the last reply was sent. */
+    /** How many times the temporarily rejected writes have been resubmitted since the last reply was sent. */
     int retries() {
         return retries;
     }
 
-    /** Removes and returns the held writes in cxid order, regardless of the order in which they were rejected. */
+    /**
+     * Removes and returns the writes that are awaiting a retry, in cxid order, regardless of the order in which they
+     * were rejected.
+     */
     List<QueuedRequest> takeHeld() {
         retries++;
         List<QueuedRequest> taken = held;

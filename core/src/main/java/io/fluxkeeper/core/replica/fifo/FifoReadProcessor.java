@@ -86,8 +86,9 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
 
     @Override
     public ServerReply lookUp(FifoQueue queue, FifoRequest.LookUp request) {
-        boolean exists = context.state.tree().get(request.path()) != null; // if it exists, the path is valid
-        if (exists && request.subject() == FifoRequest.Subject.DESCENDANTS) { // same permission as an Exists read
+        boolean exists = context.state.tree().get(request.path()) != null; // an existing znode has a valid path
+        if (exists && request.subject() == FifoRequest.Subject.DESCENDANTS) {
+            // counting descendants requires the same permission as an Exists read
             ZnodePath path = new ZnodePath(request.path());
             context.aclDryRun.checkRead(new ClientRequest.Exists(path, ReadStamp.NONE), queue.identities);
         }
@@ -107,8 +108,8 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
 
     /**
      * Checks for or removes the matching watches. If the client may not read the znode, the reply always says that the
-     * watch was found. A one-shot watch disappears when it fires, so a truthful "not found" would tell the client that
-     * the znode has changed.
+     * watch was found. This prevents an information leak: a one-shot watch disappears when it fires, so a truthful "not
+     * found" would tell the client that the znode has changed.
      */
     @Override
     public ServerReply findWatches(FifoQueue queue, FifoRequest.FindWatches request) {

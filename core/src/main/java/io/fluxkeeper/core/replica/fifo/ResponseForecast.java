@@ -33,7 +33,7 @@ final class ResponseForecast {
      */
     private final Map<String, PendingValue> values = new HashMap<>();
 
-    /** An estimate of the most bytes that the unanswered creates can add to a list of children. */
+    /** An estimated upper bound on the bytes that pending create requests can add to a list of children. */
     private long nameBytes;
 
     void submitted(FifoRequest request) {

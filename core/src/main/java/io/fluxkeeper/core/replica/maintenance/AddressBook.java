@@ -66,8 +66,8 @@ final class AddressBook {
     }
 
     /**
-     * Whether the member list can be trusted. It can be trusted if it gives the real address of this peer or of at
-     * least one connected peer.
+     * Whether the member list can be trusted, which requires it to give the real address of this peer or of at least
+     * one connected peer.
      */
     boolean trusts(MemberList list) {
         return isSelfAtListedAddress(list)
@@ -113,7 +113,7 @@ final class AddressBook {
         return trusts(list) ? listed.address() : configured.get(peer);
     }
 
-    /** Returns an error if the new list gives a running peer an address other than its real one; otherwise null. */
+    /** Returns an error if the member list {@code next} has a wrong address for a running peer; otherwise null. */
     @Nullable String conflictWith(MemberList next, @Nullable MemberList present) {
         for (Map.Entry<PeerId, String> running : misplacedIn(next).entrySet()) {
             PeerId peer = running.getKey();
@@ -123,7 +123,8 @@ final class AddressBook {
                     && !isWildcard(running.getValue())
                     && !mayBeAliases(running.getValue(), wanted)) {
                 return "peer " + peer + " is running at " + running.getValue() + ", not at " + wanted
-                        + ". Correct the address. To move the peer, stop it or restart it at the new address first";
+                        + ". Correct the address. To move the peer, first either stop it or restart it"
+                        + " at the new address";
             }
         }
         return null;
@@ -146,7 +147,8 @@ final class AddressBook {
         return "the member list differs from the peers' --ensemble: " + facts + ". Correct --ensemble"
                 + (arguments.length() == 0
                         ? ""
-                        : ". If the peer has moved, and is not a copy, update the list with `fluxkeeper ensemble "
+                        : ". Alternatively, if the peer has really moved and does not run on a cloned data directory,"
+                                + " update the list with `fluxkeeper ensemble "
                                 + arguments + "`");
     }
 

@@ -40,7 +40,7 @@ public final class ConsistencyChecker implements ReplicaProcessor {
     private final TreeMap<Zxid, Long> own = new TreeMap<>();
     /** On the leader: the digests that followers have reported. */
     private final TreeMap<Zxid, TreeMap<PeerId, ReportedDigest>> others = new TreeMap<>();
-    /** Whether this leader has already reported that the digests differ and that no quorum agrees on one. */
+    /** Whether this leader has already reported a digest mismatch in which no digest had a quorum. */
     private boolean mismatchReported;
 
     /** Whether this peer's state has been found to diverge. That is reported only once. */

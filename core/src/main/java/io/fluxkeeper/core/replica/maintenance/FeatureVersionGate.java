@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gates features during rolling upgrades, so that no peer receives an entry it cannot apply. The leader raises the
- * semantics version only while every configured peer is connected and supports the new version. Once a peer's log has
- * an entry of that version, committed or not, the peer disconnects from all peers that do not support it.
+ * semantics version only while every configured peer is connected and supports the new version. Once a peer has logged
+ * an entry that requires the new version, it disconnects from all peers that do not support that version. It does not
+ * wait for the entry to commit.
  */
 public final class FeatureVersionGate {
     private static final String HOW_TO_RAISE = "`fluxkeeper settings " + SemanticsVersion.SETTING + "="
@@ -45,7 +46,7 @@ public final class FeatureVersionGate {
     /** The value of {@link #needed} last reported to the host. */
     private int reported = SemanticsVersion.FOUNDING;
 
-    /** Whether this peer is the first leader of a new ensemble and has not raised the version yet. */
+    /** Whether this peer is the first leader of a new ensemble and has not raised the semantics version yet. */
     private boolean bootstrapping;
 
     /** @param needed the semantics version required by the log and the state at startup */
@@ -88,7 +89,7 @@ public final class FeatureVersionGate {
         bootstrapping = context.config.upgradesNewEnsemble() && lastLogged.equals(Zxid.ZERO);
     }
 
-    /** Raises the version of a new ensemble once all its peers are connected. */
+    /** Raises the semantics version of a new ensemble once all its peers are connected. */
     public void tick(LeaderSequencer sequencer) {
         int newest = context.state.supportedVersion();
         if (bootstrapping && context.isLeading() && sequencer.isOpen(context.state) && checkUpgrade(newest) == null) {
@@ -105,14 +106,14 @@ public final class FeatureVersionGate {
         }
     }
 
-    /** Raises the required version to that of a newly installed snapshot. */
+    /** Raises the required semantics version to that of a newly installed snapshot. */
     public void stateReplaced(DurabilityGate gate, List<ReplicaEffect> effects) {
         need(context.state.semanticsVersion(), gate, effects);
     }
 
     /**
-     * Raises the required semantics version if a record about to be journaled needs a newer one. Call before any
-     * message about the record is sent, so that peers too old for the record are disconnected first.
+     * Raises the required semantics version if this new journal record needs a higher version. Call before any message
+     * about the record is sent, so that peers too old for the record are disconnected first.
      */
     public void logged(DurableRecord record, DurabilityGate gate, List<ReplicaEffect> effects) {
         byte[] payload = record instanceof DurableRecord.Append append
@@ -177,7 +178,7 @@ public final class FeatureVersionGate {
                     : "the leader does not accept this transaction type from clients";
         } catch (MalformedBytesException unknown) {
             why = "the leader, peer " + self() + ", cannot decode the request (" + unknown.getMessage()
-                    + "): upgrade that peer";
+                    + "): upgrade the leader";
         }
         return why == null ? null : new LeaderSequencer.ProposalRejection(ErrorCode.UNIMPLEMENTED, 0, why);
     }
@@ -198,8 +199,8 @@ public final class FeatureVersionGate {
     }
 
     /**
-     * Returns an error if the upgrade would start enforcing quotas while a quota already exists. That quota has never
-     * been enforced, and could suddenly cause writes to be rejected.
+     * Returns an error if a quota exists and the new semantics version would turn on quota enforcement; otherwise null.
+     * The existing quota has never been enforced, and could suddenly cause writes to be rejected.
      */
     private @Nullable String checkDormantQuotas(int currentVersion, int version) {
         String limited = context.state.tree().quotas().anyPath();
@@ -219,7 +220,7 @@ public final class FeatureVersionGate {
         for (PeerSupport peer : peers()) {
             if (peer.supportedVersion == null) {
                 return "peer " + peer.peer + " is not connected to the leader, peer " + self()
-                        + ", and every peer must first confirm that it supports semantics version " + version;
+                        + ". All peers must be connected to confirm that they support semantics version " + version;
             }
             if (peer.supportedVersion < version) {
                 return "peer " + peer.peer + " supports semantics versions up to " + peer.supportedVersion + ", not "

@@ -137,7 +137,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     @Override
     public void tick() {
-        if (warning != null) { // the contact with another ensemble that caused the warning may have expired
+        if (warning != null) { // The warning about another ensemble expires over time, so refresh it.
             updateWarning();
         }
     }
@@ -170,7 +170,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
         if (znode != null && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS) {
             readList(znode);
         } else if (learned == null && reported == null) {
-            return; // the common case
+            return; // the common case: there is no member list
         }
         boolean serves = context.status.serving();
         // A peer that has not joined an ensemble ignores announced member lists: they may come from an ensemble that it

@@ -15,15 +15,15 @@ import io.fluxkeeper.core.state.Transaction;
 public final class SpaceReclaimer implements ReplicaProcessor {
 
     /**
-     * How many truncations to propose after a delete. The journal is trimmed only up to the previous checkpoint, so
-     * freeing the space takes several checkpoints. A checkpoint happens only after a new transaction, and the repeated
-     * truncations provide those transactions.
+     * How many change log truncations to propose after a delete. The journal is trimmed only up to the previous
+     * checkpoint, so freeing the space takes several checkpoints. A checkpoint happens only after a new transaction,
+     * and the repeated truncations provide those transactions.
      */
     private static final int TRUNCATIONS = 3;
 
     /**
-     * The interval between truncations. It is longer than the default checkpoint interval, so that each truncation gets
-     * its own checkpoint.
+     * The interval between change log truncations. It is longer than the default checkpoint interval, so that each
+     * truncation gets its own checkpoint.
      */
     private static final int INTERVAL_MILLIS = 12_000;
 

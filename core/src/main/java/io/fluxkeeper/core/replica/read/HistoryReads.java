@@ -117,7 +117,7 @@ final class HistoryReads {
                     Refused.of(
                             state.applied(),
                             ErrorCode.NOT_SERVING,
-                            "this peer cannot read its change log now; try another peer"));
+                            "this peer currently cannot read its change log; try another peer"));
         } else {
             answerFirst(queue, scan.page());
         }
@@ -131,7 +131,8 @@ final class HistoryReads {
             if (context.state.changes() == log) {
                 serve(connection, range.lastKey(), rows);
             } else {
-                serve(connection, null, Map.of()); // a snapshot has replaced the log that the rows belong to
+                // A snapshot replaced the change log during the load, so discard the loaded rows and start again.
+                serve(connection, null, Map.of());
             }
         });
     }

@@ -19,7 +19,7 @@ final class OversizedSnapshot {
     private final LongSupplier retainedBytes;
     private long measuredTick;
 
-    /** The part of the tree's copy-on-write byte count that this snapshot did not cause, as last measured. */
+    /** The bytes that the tree has copied on write for other subtree snapshots, as of the last measurement. */
     private long copiedForOthers;
 
     OversizedSnapshot(ReplicaContext context, long connection, LongSupplier retainedBytes) {

@@ -40,7 +40,10 @@ public final class PinnedListings {
     /** The maximum number of pinned listings on this peer. {@link FairShare} divides them among the connections. */
     static final int PEER_PINS_MAX = 128;
 
-    /** The heap budget for the names recorded by all pins. When it is exceeded, the largest pin is dropped. */
+    /**
+     * The heap budget for the child names recorded by all pinned listings. When the budget is exceeded, the listing
+     * that uses the most memory is dropped.
+     */
     static final int NAME_BYTES_MAX = (int) MemoryBudgets.PINNED_NAMES;
 
     /** The heap overhead of a string and its set entry, excluding the characters. */
@@ -50,8 +53,9 @@ public final class PinnedListings {
     static final int PIN_MILLIS_MAX = 60_000;
 
     /**
-     * The maximum number of created and deleted children that one pin records; a creation and a deletion of the same
-     * name cancel out. Above this limit the pin is dropped, and the listing's next page fails with {@code PIN_ENDED}.
+     * The maximum number of created and deleted children that one pinned listing records; a creation and a deletion of
+     * the same name cancel out. Above this limit the listing is dropped, and its next page fails with {@code
+     * PIN_ENDED}.
      */
     static final int PIN_CHANGES_MAX = 50_000;
 
@@ -95,7 +99,7 @@ public final class PinnedListings {
         return wanted == ClientRequest.Children.NEW_PIN ? begin(from, request) : next(from, request, wanted);
     }
 
-    /** Records an applied transaction's child creations and deletions in the affected pins. */
+    /** Records an applied transaction's child creations and deletions in the affected pinned listings. */
     public void applied(List<Change> changes) {
         if (byId.isEmpty()) {
             return;
@@ -117,8 +121,8 @@ public final class PinnedListings {
     }
 
     /**
-     * Drops all pinned listings. A pin must record every creation and deletion of a child, but a snapshot replaces the
-     * state without reporting the individual changes.
+     * Drops all pinned listings after a snapshot is installed. A pinned listing must see every creation and deletion of
+     * a child, and installing a snapshot does not report the individual changes.
      */
     void stateReplaced() {
         byId.clear();
@@ -142,7 +146,7 @@ public final class PinnedListings {
     private ServerReply begin(Caller from, ClientRequest.Children request) {
         ServerReply first = context.state.read(withLimit(request), replyBytesMax(), from.identities());
         if (!(first instanceof ServerReply.ChildNames names) || !names.more()) {
-            return first; // no pin is needed: the listing fits in one page or was rejected
+            return first; // the listing fits in one page or was rejected, so it need not be pinned
         }
         long held = byId.values().stream()
                 .filter(pin -> pin.connection == from.connection())
@@ -151,11 +155,12 @@ public final class PinnedListings {
             return refused(
                     ErrorCode.LIMIT_REACHED,
                     request.path(),
-                    "too many snapshot listings of children are open (at most " + PINS_MAX + " per connection and "
+                    "too many paginated listings are holding a snapshot (at most " + PINS_MAX + " per connection and "
                             + PEER_PINS_MAX + " per peer); try again later, or list without a snapshot");
         }
         Pin pin = new Pin(
-                ++pinsMade << 8 | context.config.ensemble().self().value(), // the peer id makes it unique across peers
+                // The peer id makes the listing's id unique across peers.
+                ++pinsMade << 8 | context.config.ensemble().self().value(),
                 from.connection(),
                 request.path(),
                 names.zxid(),
@@ -224,7 +229,7 @@ public final class PinnedListings {
         return refused(
                 ErrorCode.PIN_ENDED,
                 request.path(),
-                "the snapshot for this paginated listing has expired: it is kept for at most "
+                "the snapshot for this paginated listing has expired. A snapshot is kept for at most "
                         + PIN_MILLIS_MAX / 1_000 + " s or " + PIN_CHANGES_MAX
                         + " child changes, and only for the connection that started the listing. Start a new listing "
                         + (after == null ? "from the first child" : "after child '" + after + "'"));

@@ -113,7 +113,10 @@ public final class ReadProcessor implements ReplicaProcessor {
         }
     }
 
-    /** Gets the latest committed zxid, as a client's sync does. Passes null on failure or timeout. */
+    /**
+     * Fetches the latest committed zxid, as a client's sync does, and passes it to the callback. The callback receives
+     * null on failure or timeout.
+     */
     public void whenSynced(Consumer<@Nullable Zxid> then) {
         ReplyHandle own =
                 new InternalRead(reply -> then.accept(reply instanceof ServerReply.Synced ? reply.zxid() : null));
@@ -162,8 +165,8 @@ public final class ReadProcessor implements ReplicaProcessor {
     @Override
     public void connectionClosed(long connection) {
         pins.connectionClosed(connection);
-        // Drop all of the connection's waiting reads. The host stops counting their memory when the connection closes,
-        // so keeping them would use memory that no budget covers.
+        // Drop all of the connection's waiting reads. The server stops counting their memory when the connection
+        // closes, so keeping them would use memory that no budget covers.
         waiting.connectionClosed(connection);
         history.connectionClosed(connection);
         if (awaitingByConnection.remove(connection) != null) {
@@ -239,7 +242,10 @@ public final class ReadProcessor implements ReplicaProcessor {
         }
     }
 
-    /** Continues a read with its read index, which covers everything committed before the read arrived. */
+    /**
+     * Resumes a linearizable read once its read index is known. The index covers everything committed before the read
+     * arrived.
+     */
     public void onReadIndex(long token, Zxid zxid) {
         AwaitingReadIndex read = removeAwaiting(token);
         if (read == null) {

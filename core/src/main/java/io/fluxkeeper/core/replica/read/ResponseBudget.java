@@ -35,12 +35,12 @@ public final class ResponseBudget implements ReplicaProcessor {
     /** A connection that reads no responses for this long is closed if other connections are waiting for the budget. */
     static final int STALL_MILLIS = 20_000;
 
-    /** The total of all reservations and overdrafts is limited to the budget divided by this number. */
+    /** Limits the total of all reservations and overdrafts to {@code max / OVERDRAFT_DIVISOR} bytes. */
     private static final int OVERDRAFT_DIVISOR = 2;
 
     /**
-     * A connection can reserve memory only while its reserved and unread bytes stay within the budget divided by this
-     * number.
+     * Limits one connection's reservations: its reserved and unread bytes together must not exceed {@code max /
+     * CONNECTION_RESERVATION_DIVISOR}.
      */
     private static final int CONNECTION_RESERVATION_DIVISOR = 8;
 
@@ -72,8 +72,8 @@ public final class ResponseBudget implements ReplicaProcessor {
     private long bytes;
 
     /**
-     * The total unread bytes of the connections that are eligible for the reserve. A connection is eligible while it
-     * has few unread bytes. This total is included in {@link #bytes}.
+     * The total unread bytes of the connections that may use the reserved part of the budget. A connection may use that
+     * part while it has few unread bytes. This total is included in {@link #bytes}.
      */
     private long smallHoldings;
 
@@ -118,8 +118,8 @@ public final class ResponseBudget implements ReplicaProcessor {
         ConnectionAccount account = connections.get(connection);
         long held = account == null ? 0 : account.bytes;
         long wanted = FairShare.reserveEligibleMax(max) - held;
-        // The size of a response is unknown until it is built, so the last large response may have overshot the
-        // unreserved part of the budget. Leave that overshoot out, so that it does not use up the reserve.
+        // A response's size is unknown until it is built, so the last large response may have exceeded the shared part
+        // of the budget. Ignore that excess here, so that the reserve for small responses stays available.
         long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
         return wanted <= 0
                 || !values.hasCapacity()
@@ -153,7 +153,10 @@ public final class ResponseBudget implements ReplicaProcessor {
         }
     }
 
-    /** Tries to reserve memory for a response that cannot be delayed later. Returns false if the budget has no room. */
+    /**
+     * Tries to reserve memory for a response that will have to be built without waiting for the budget. Returns false
+     * if the budget has no room.
+     */
     public boolean tryReserve(long connection, long size) {
         if (size == 0) {
             return true;
@@ -178,8 +181,8 @@ public final class ResponseBudget implements ReplicaProcessor {
     }
 
     /**
-     * Whether the total overdraft is below its limit. If so, a response may be built even if it is larger than its
-     * reservation.
+     * Whether a response may be built even though it is larger than its reservation. This is allowed while the total
+     * overdraft (the bytes charged when the budget had no room) is below its limit.
      */
     public boolean mayOverdraw() {
         return overdraft < max / OVERDRAFT_DIVISOR;
@@ -316,7 +319,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         account.progressTick = context.tick; // do not select this connection again while it is closing
         context.output.closeConnection(
                 account.connection,
-                "the client is not reading its " + account.bytes
-                        + " bytes of responses, and other clients are waiting for that memory");
+                "the client is not reading its responses: " + account.bytes
+                        + " bytes are unread, and other clients are waiting for that memory");
     }
 }

@@ -50,8 +50,9 @@ final class ScanThrottle {
     }
 
     /**
-     * Whether a read was rejected for a large value rather than a large listing. Rejecting a large value needs no scan,
-     * so the connection is not charged. A charge would also slow down the client when it then reads the value in parts.
+     * Whether a read was rejected because a znode's data, rather than a child listing, was too large. Such a rejection
+     * needs no scan, so it does not count against the connection's scan allowance. Counting it would also slow down the
+     * client's follow-up reads, which fetch the data in parts.
      */
     private boolean isAboutValue(ServerReply.Refused refused) {
         String path = refused.path();
@@ -64,8 +65,8 @@ final class ScanThrottle {
     }
 
     /**
-     * Gives each connection a new tick's allowance. If a connection scanned more than its allowance, the excess counts
-     * against the new tick.
+     * Starts a new tick and renews each connection's scan allowance. If a connection exceeded its previous allowance,
+     * the excess is deducted from the new one.
      *
      * @return the connections that were throttled
      */

@@ -62,7 +62,10 @@ final class WaitingReads {
                 + bySession.values().stream().mapToInt(Set::size).sum();
     }
 
-    /** Whether the state has reached {@code atLeast} and includes the session's writes that the stamp requires. */
+    /**
+     * Whether the state is fresh enough for a read. The state must have reached {@code atLeast}, and must include the
+     * session's writes up to the cxid in the {@code ReadStamp}.
+     */
     static boolean isFresh(StateMachine state, ReadStamp stamp, Zxid atLeast) {
         return state.applied().compareTo(atLeast) >= 0 && isAfterOwnWrites(state, stamp);
     }

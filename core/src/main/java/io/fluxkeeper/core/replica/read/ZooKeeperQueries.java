@@ -26,13 +26,14 @@ import org.jspecify.annotations.Nullable;
 public final class ZooKeeperQueries {
     /**
      * The maximum number of descendants that the replica counts directly. Counting more would block the replica for too
-     * long, so the host counts a larger subtree from a snapshot.
+     * long, so a larger subtree is counted outside the replica, from a {@code SubtreeSnapshot}.
      */
     static final int COUNTED_MAX = 10_000;
 
     /**
-     * The maximum size of a child listing that is built in memory. The host streams a larger listing from a snapshot. A
-     * streamed listing is always too large to use the response budget's reserve.
+     * The maximum size of a child listing that is built in memory. A larger listing is streamed from a {@code
+     * SubtreeSnapshot}. A streamed listing is always too large to use the part of the response budget that is reserved
+     * for small responses.
      */
     public static final int LISTED_BYTES_MAX = ResponseBudget.CONNECTION_BYTES_MAX;
 
@@ -52,8 +53,8 @@ public final class ZooKeeperQueries {
     }
 
     /**
-     * Returns the bytes that a snapshot counts against the response budget. The result is at least the limit per
-     * connection, so that a connection holds only one snapshot at a time.
+     * Returns the bytes that a subtree snapshot counts against the response budget. The result is at least a
+     * connection's whole allowance, so that a connection holds only one snapshot at a time.
      */
     private static long chargeFor(SubtreeSnapshot<?> snapshot) {
         return Math.max(snapshot.heapBytes(), ResponseBudget.CONNECTION_BYTES_MAX);

@@ -48,7 +48,8 @@ final class SessionExpiry {
             leases.put(session, new Lease(timeoutTicks, tick));
             schedule(session, tick + timeoutTicks);
         } else {
-            lease.timeoutTicks = timeoutTicks; // due() reschedules the session at its old deadline
+            // The session stays queued under its old deadline. When that deadline passes, due() reschedules it.
+            lease.timeoutTicks = timeoutTicks;
             lease.beganAtTick = tick;
         }
     }

@@ -22,7 +22,7 @@ public final class SessionKeys {
     private SessionKeys() {}
 
     /**
-     * The key for a new session.
+     * Derives the key (password hash) that is logged for a new session.
      *
      * @param semanticsVersion a version that every peer supports
      */
@@ -34,8 +34,9 @@ public final class SessionKeys {
     }
 
     /**
-     * Returns the keys to try when a client attaches an existing session, concatenated. This peer does not know who
-     * owns the session, so there is one key for the password alone and one for each identity that could be the owner.
+     * Returns the concatenated candidate keys (password hashes) for attaching an existing session. This peer does not
+     * know who owns the session, so there is one key for the password alone and one for each identity that could be the
+     * owner.
      */
     public static byte[] toAttach(byte[] password, List<Identity> identities, int semanticsVersion) {
         ByteArrayOutputStream keys = new ByteArrayOutputStream();
@@ -45,10 +46,9 @@ public final class SessionKeys {
     }
 
     /**
-     * The identities that may own a session, users first. Certificates are included only from
-     * {@link SemanticsVersion#USERS} on, because older peers accept only one key per request. Users need no version
-     * check: a user can be created only after every peer supports users. That holds even if this peer has not applied
-     * the version upgrade yet.
+     * The identities that may own a session, users first. Certificates are included only from {@link
+     * SemanticsVersion#USERS} on, because older peers accept only one key per request. Users are always included, even
+     * if this peer has not applied the version upgrade yet: a user can exist only if every peer supports users.
      */
     private static Stream<Identity> owners(List<Identity> identities, int semanticsVersion) {
         Stream<Identity> users = withScheme(identities, Users.SCHEME);

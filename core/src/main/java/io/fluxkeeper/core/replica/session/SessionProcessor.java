@@ -263,8 +263,8 @@ public final class SessionProcessor implements ReplicaProcessor {
         if (!ours) {
             moved(session);
         } else if (here.generation != applied.reply().zxid().value()) {
-            // This peer resubmitted an open or attach request, and both copies were applied. The session stays on the
-            // same connection, but takes the generation of the second copy.
+            // This peer resubmitted an open or attach request, and both attempts were applied. The session stays on the
+            // same connection, but takes the generation of the second attempt.
             attachments.attach(session, here.connection, applied.reply().zxid().value());
         }
     }

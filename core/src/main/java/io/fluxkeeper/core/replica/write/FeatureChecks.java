@@ -28,7 +28,7 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
             return check("a TTL", SemanticsVersion.TTL, version);
         }
         if (create.options() != null) {
-            return check("a create option", SemanticsVersion.CREATE_OPTIONS, version);
+            return check("using a create option", SemanticsVersion.CREATE_OPTIONS, version);
         }
         List<Acl> acl = create.acl();
         return acl != null && acl.stream().anyMatch(entry -> entry.permissions() == 0)

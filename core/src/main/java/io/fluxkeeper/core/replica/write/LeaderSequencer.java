@@ -50,8 +50,8 @@ public final class LeaderSequencer {
     private static final ProposalRejection DISK_FULL = new ProposalRejection(
             ErrorCode.DISK_FULL,
             0,
-            "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
-                    + " space, and try again");
+            "Free disk space is below journal.freeBytesMin on the leader or on too many followers."
+                    + " Delete znodes or free up disk space, and try again");
 
     private static final ProposalRejection RESERVE_USED_UP = new ProposalRejection(
             ErrorCode.DISK_FULL,

@@ -51,8 +51,8 @@ final class NegativeVersions {
             return null;
         }
         String message = "the expected version must be -1 (any) or more, not " + expected;
-        String unsupported =
-                FeatureChecks.check("a value below -1", SemanticsVersion.NEGATIVE_VERSIONS, state.semanticsVersion());
+        String unsupported = FeatureChecks.check(
+                "an expected version below -1", SemanticsVersion.NEGATIVE_VERSIONS, state.semanticsVersion());
         if (unsupported != null) {
             return new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, message + "; " + unsupported);
         }

@@ -45,7 +45,7 @@ final class QuotaChecks {
         }
         if (QuotaPaths.limitedBy(path) == null) {
             return new WriteChecks.WriteRejection(
-                    ErrorCode.BAD_ARGUMENTS, path, "neither / nor anything in /zookeeper can have a quota");
+                    ErrorCode.BAD_ARGUMENTS, path, "a quota cannot be set on the root or within /zookeeper");
         }
         return QuotaLimits.parse(data) != null
                 ? null

@@ -56,8 +56,8 @@ final class SystemZnodeChecks {
 
     /**
      * Whether the operation creates or deletes a built-in znode. Such an operation always fails, so it needs no
-     * permission check. The check would also break clients that create each parent of a path in turn: they expect
-     * {@code NODE_EXISTS} for an existing parent, not a permission error.
+     * permission check. A permission check would even break clients that create each parent of a path in turn: they
+     * expect {@code NODE_EXISTS} for an existing parent, not a permission error.
      */
     private static boolean failsOnBuiltInZnode(Operation operation) {
         boolean sequential =

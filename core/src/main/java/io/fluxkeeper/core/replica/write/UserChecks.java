@@ -36,7 +36,7 @@ final class UserChecks {
             return validate(set.target(), set.data());
         } else if (operation instanceof Operation.Create create) {
             return create.mode() != CreateMode.PERSISTENT || create.ttl() != null
-                    ? "a user must be a persistent znode without a TTL"
+                    ? "a user account must be a persistent znode without a TTL"
                     : validate(create.target(), create.data());
         }
         return null;

@@ -52,8 +52,8 @@ public final class WriteProcessor implements ReplicaProcessor {
 
     private long lastNumber;
     /**
-     * Identifies an outage by its start tick. Set when this peer closes the connections with pending writes, so that
-     * they are closed only once per outage.
+     * The start tick of the last outage in which this peer closed the connections with pending writes. Ensures that the
+     * connections are closed only once per outage.
      */
     private long disconnectedForOutage = -1;
 
@@ -114,7 +114,7 @@ public final class WriteProcessor implements ReplicaProcessor {
     /**
      * Validates a write to the tree and submits it.
      *
-     * @param attachment the attachment of the stamp's session; null for a write without a stamp
+     * @param attachment the attachment of the write's session to this peer; null for a write without a session
      * @param multi whether the reply lists a result for each operation
      */
     public void write(
@@ -321,9 +321,9 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Resubmits a request. A sequenced write gets a new request number. Its earlier attempt may be rejected without
-     * consuming the cxid while the new attempt succeeds, and the new number keeps that rejection from reaching the
-     * client. A request to open a session keeps its number, since the result of either attempt is a usable session.
+     * Resubmits a request. A sequenced write gets a new request number. The earlier attempt may still be rejected even
+     * though the new attempt succeeds. With a new number, that stale rejection does not reach the client. A request to
+     * open a session keeps its number, since the result of either attempt is a usable session.
      */
     private void resubmit(PendingWrite pending) {
         if (pending.isSequenced()) {
@@ -397,8 +397,8 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Closes the connections with pending writes. A removed or stalled peer never learns the outcome of those writes,
-     * so their clients must ask another peer.
+     * Closes the connections with pending writes. If this peer has stalled or was removed from the ensemble, it cannot
+     * learn the outcome of those writes, so the clients must ask another peer.
      */
     private void disconnectWriters() {
         String reason = context.hasLeft() ? "this peer is no longer a member of the ensemble" : StallEvictor.REASON;
@@ -417,8 +417,8 @@ public final class WriteProcessor implements ReplicaProcessor {
     /**
      * Drops the connection's unsequenced writes, because nobody could receive their replies. Sequenced writes that were
      * already submitted stay pending, since the client may retry them on another connection. The other sequenced writes
-     * are rejected rather than dropped, because the host releases a sequenced write's memory only when the write gets a
-     * reply.
+     * are rejected rather than dropped, because the server releases a sequenced write's memory only when the write gets
+     * a reply.
      */
     @Override
     public void connectionClosed(long connection) {
@@ -486,7 +486,7 @@ public final class WriteProcessor implements ReplicaProcessor {
                     pending.handle,
                     code,
                     "the leader is overloaded or low on disk space, and an earlier attempt may have been applied;"
-                            + " retry the request (a write must keep its cxid)");
+                            + " retry the request (for a write, use the same cxid)");
         }
     }
 
@@ -517,10 +517,10 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Answers the other pending requests that have the same session and cxid as the applied write. Such copies arise
-     * when a session moves between peers or a write is retried. If the applied write consumed its cxid or closed its
-     * session, all copies get the same reply. If the write was rejected without consuming the cxid, each copy waits for
-     * its own log entry.
+     * Answers the other pending requests that have the same session and cxid as the applied write. Such duplicates
+     * arise when a session moves between peers or a write is retried. If the applied write consumed its cxid or closed
+     * its session, all duplicates get the same reply. If the write was rejected without consuming the cxid, each
+     * duplicate waits for its own log entry.
      */
     private void answerCopies(WriteStamp stamp, Applied applied) {
         List<PendingWrite> copies = pendingWrites.of(stamp.session(), stamp.cxid());

@@ -25,7 +25,7 @@ class BootstrapTest {
         hear(founding, 3, Membership.LEARNER);
         assertThat(founding.note("", QUORUM, () -> ""))
                 .startsWith(
-                        "no leader can be elected: an election needs the votes of 2 peers, but these are learners and cannot vote"
+                        "no leader can be elected: an election needs the votes of 2 peers, but the following peers are learners and cannot vote"
                                 + " until a leader promotes them: 2, 3. Wait for the other peers.");
     }
 

@@ -414,7 +414,7 @@ class PaxosRulesTest {
 
         assertThatThrownBy(() -> peer.receive(TWO, new PaxosMessage.Decided(bond, slot(1), 12345, true)))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessageContaining("the decided log differs from the leader's at or before 0:1");
+                .hasMessageContaining("this peer's decided log differs from the leader's at or before 0:1");
     }
 
     @Test

@@ -75,7 +75,7 @@ class QuotaChecksTest {
                         "the data of " + LIMITS
                                 + " must look like count=80,bytes=-1=;byteHardLimit=-1;countHardLimit=100; use -1 for no limit");
         assertThat(create("/zookeeper/quota/zookeeper_limits", "count=1").message())
-                .isEqualTo("neither / nor anything in /zookeeper can have a quota");
+                .isEqualTo("a quota cannot be set on the root or within /zookeeper");
     }
 
     @Test

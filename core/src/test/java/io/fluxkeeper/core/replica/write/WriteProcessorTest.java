@@ -216,7 +216,7 @@ class WriteProcessorTest {
             assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
             assertThat(refused.message())
                     .isEqualTo("the leader is overloaded or low on disk space, and an earlier attempt may have been"
-                            + " applied; retry the request (a write must keep its cxid)");
+                            + " applied; retry the request (for a write, use the same cxid)");
         });
         assertThat(peer.replica.view().pendingWrites()).isZero();
     }

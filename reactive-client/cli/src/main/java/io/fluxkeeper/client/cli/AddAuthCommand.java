@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Adds a credential that all later commands in this shell use.",
-            "The shell switches to a new session, so its ephemeral znodes are deleted.",
+            "The shell switches to a new session, so the old session's ephemeral znodes are deleted.",
             ""
         })
 final class AddAuthCommand extends ServiceCommand {

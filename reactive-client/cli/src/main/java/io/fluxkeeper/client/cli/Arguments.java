@@ -162,7 +162,7 @@ final class Arguments {
         @Override
         public Integer convert(String text) {
             try {
-                return Integer.parseInt(text); // negative values are allowed, because versions can overflow
+                return Integer.parseInt(text); // may be negative: a znode's version can overflow
             } catch (NumberFormatException notANumber) {
                 throw new TypeConversionException(
                         "a version must be a whole number, or -1 for any, not '" + text + "'");
@@ -180,7 +180,7 @@ final class Arguments {
                     return levels;
                 }
             } catch (NumberFormatException notANumber) {
-                // reported below
+                // The exception below reports the invalid number.
             }
             throw new TypeConversionException("a depth must be 0 or more, not '" + text + "'");
         }
@@ -198,7 +198,7 @@ final class Arguments {
                     return limit;
                 }
             } catch (NumberFormatException notANumber) {
-                // reported below
+                // The exception below reports the invalid number.
             }
             throw new TypeConversionException(
                     "a quota limit must be 0 or more, or none for no limit, not '" + text + "'");
@@ -215,7 +215,7 @@ final class Arguments {
                     return count;
                 }
             } catch (NumberFormatException notANumber) {
-                // reported below
+                // The exception below reports the invalid number.
             }
             throw new TypeConversionException("a count must be 1 or more, not '" + text + "'");
         }

@@ -221,7 +221,7 @@ final class BlockingClient implements AutoCloseable {
                 .collectList());
     }
 
-    /** Sends the request to the peer at that address, subject to the timeout. */
+    /** Sends the request to the peer at {@code address}, subject to the command's timeout. */
     <T> Mono<PeerResponse<T>> query(String address, Function<FluxkeeperClient, Mono<T>> request) {
         return Mono.usingWhen(single.get().addresses(address).connect(), request, FluxkeeperClient::close)
                 .map(value -> new PeerResponse<>(address, value, null))
@@ -326,7 +326,7 @@ final class BlockingClient implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw cause(failed);
         } catch (InterruptedException interruption) {
-            result.cancel(true); // in the shell, the client outlives the command and would continue its work
+            result.cancel(true); // otherwise the shell's long-lived client would keep running the request
             throw interruption;
         }
     }

@@ -81,7 +81,7 @@ public final class Cli {
 
     private static int usageError(CommandLine at, String why, Console console) {
         String command = at.getCommandSpec().qualifiedName().strip();
-        String help = command.isEmpty() ? "help" : command + " --help"; // the name is empty in the shell
+        String help = command.isEmpty() ? "help" : command + " --help"; // the shell's root command has no name
         console.printError(why + " (see " + help + ")");
         return USAGE;
     }

@@ -36,6 +36,6 @@ abstract class CommandEnvironment {
         return !outlivesCommand();
     }
 
-    /** Whether the session outlives the command, as in the shell. */
+    /** Whether the session stays open after the command ends, as it does in the interactive shell. */
     abstract boolean outlivesCommand();
 }

@@ -41,7 +41,7 @@ final class ContextCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Make the context read the password or token for --auth from the first line of this"
                     + " file. Only for 'context set'.")
-    @SuppressWarnings("UnusedVariable") // read from the parse result
+    @SuppressWarnings("UnusedVariable") // the value is read through picocli's ParseResult
     private @Nullable Path passwordFile;
 
     @Option(
@@ -50,7 +50,7 @@ final class ContextCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = "Make the context read the password or token for --auth from this environment"
                     + " variable. Only for 'context set'.")
-    @SuppressWarnings("UnusedVariable") // read from the parse result
+    @SuppressWarnings("UnusedVariable") // the value is read through picocli's ParseResult
     private @Nullable String passwordVariable;
 
     @Parameters(

@@ -18,8 +18,8 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /**
- * Selects a context and applies its settings. Precedence, highest first: command-line options, the context named by
- * {@code --context}, environment variables, the current context.
+ * Selects a context (a saved connection profile) and applies its settings. Precedence, highest first: command-line
+ * options, the context named by {@code --context}, environment variables, the default context.
  */
 final class ContextOptions {
     @Option(
@@ -44,8 +44,8 @@ final class ContextOptions {
         try {
             ContextFile file = ContextFile.read(ContextFile.location(environment));
             String used = name == null ? file.current() : name;
-            // If --connect or FLUXKEEPER_CONNECT names the peers and --context is absent, ignore the current context.
-            // Its credentials are meant for its own ensemble and must not be sent to other peers.
+            // If --connect or FLUXKEEPER_CONNECT names the peers and --context is absent, ignore the default context.
+            // That context's credentials must not be sent to a different ensemble.
             boolean elsewhere =
                     name == null && (given.containsKey(Context.CONNECT) || isSet(environment, Context.CONNECT));
             if (used == null || elsewhere) {
@@ -80,7 +80,10 @@ final class ContextOptions {
         return variable != null && !environment.getOrDefault(variable, "").isEmpty();
     }
 
-    /** Returns the connection options given on the command line, as typed, indexed by context key. */
+    /**
+     * Returns the connection options as typed on the command line. The map's keys are the names that these options have
+     * in a saved connection profile.
+     */
     Map<String, String> given() {
         Map<String, String> given = new TreeMap<>();
         ParseResult parsed =

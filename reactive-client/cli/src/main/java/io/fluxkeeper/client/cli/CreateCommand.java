@@ -43,7 +43,7 @@ final class CreateCommand extends ServiceCommand {
     @Option(
             names = {"-p", "--parents"},
             order = 3,
-            description = "Create missing parents, without data and with the same --acl.")
+            description = "Create missing parents, with no data and the same ACL as the new znode.")
     private boolean parents;
 
     @Option(
@@ -90,8 +90,8 @@ final class CreateCommand extends ServiceCommand {
             index = "0",
             paramLabel = "PATH",
             converter = Arguments.DataConverter.class,
-            description = "The path of the new znode. With --sequential, a prefix for the sequence number,"
-                    + " which may end with /.")
+            description = "The path of the new znode. With --sequential, the sequence number is appended to this"
+                    + " path, and the path may end with /.")
     private String path = "";
 
     @Parameters(

@@ -69,7 +69,8 @@ class DataOptions {
                     .console()
                     .printError(
                             environment.hasInput()
-                                    ? "standard input is empty, so a literal '-' is stored; use --file - to store empty data"
+                                    ? "standard input is empty, so a literal '-' is stored; use '--file -' to store"
+                                            + " empty data"
                                     : "a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
         }
         warnOfFile(typed, environment.console());
@@ -85,8 +86,8 @@ class DataOptions {
         if (typed.startsWith(AT + AT)) {
             console.printError("'" + shortened(typed) + "' is stored as typed, including both @ signs");
         } else if (typed.startsWith(AT) && isFile(typed.substring(1))) {
-            console.printError(
-                    "'" + typed + "' is stored as typed; --file " + typed.substring(1) + " stores that file");
+            console.printError("'" + typed + "' is stored as typed; to store the file's contents, use --file "
+                    + typed.substring(1));
         }
     }
 

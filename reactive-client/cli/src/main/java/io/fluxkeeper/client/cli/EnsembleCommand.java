@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         name = "ensemble",
         sortOptions = false,
         description = {
-            "Prints the members of the ensemble, or changes them while it runs.",
+            "Prints the members of the ensemble, or changes them without a restart.",
             "Start each new peer, before or after this command, with all members listed in its --ensemble option.",
             "Shows the progress of a change until it is complete; Ctrl-C does not cancel the change.",
             ""

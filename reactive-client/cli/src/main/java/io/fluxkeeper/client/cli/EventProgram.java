@@ -63,7 +63,7 @@ final class EventProgram {
     private static void describe(TreeEvent event, Map<String, String> environment) {
         environment.put("FLUXKEEPER_ZXID", event.zxid().toString());
         environment.put("FLUXKEEPER_TYPE", EventFormatter.type(event));
-        environment.remove("FLUXKEEPER_PATH"); // these may be inherited from an enclosing watch command
+        environment.remove("FLUXKEEPER_PATH"); // an enclosing watch command may have set these variables
         environment.remove("FLUXKEEPER_VERSION");
         environment.remove("FLUXKEEPER_POSITION");
         String position = EventFormatter.position(event);

@@ -84,7 +84,7 @@ final class ExportCommand extends ServiceCommand {
             lost.forEach(each -> environment()
                     .console()
                     .printError("SYSTEM_ERROR: " + each
-                            + " is exported without its data, which is damaged at all reachable peers"));
+                            + " is exported without its data, because the data is damaged on all reachable peers"));
             return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
         } catch (IOException error) {
             environment().console().printError("cannot write the export to a temporary file: " + error.getMessage());

@@ -10,7 +10,7 @@ final class FreshnessOptions {
     @Option(
             names = "--linearizable",
             order = 50,
-            description = "Make the read linearizable: it reflects every write acknowledged so far. Costs a"
+            description = "Make the read linearizable: it reflects every write acknowledged so far. This costs a"
                     + " round trip to a quorum.")
     private boolean linearizable;
 

@@ -66,7 +66,10 @@ final class HandoverCommand extends ServiceCommand {
                         .put("to", leader.value())
                         .put("millis", millis));
         if (to != null && !to.equals(leader)) {
-            environment().console().printError("peer " + to + " was not ready in time, so another peer became leader");
+            environment()
+                    .console()
+                    .printError(
+                            "peer " + to + " was not ready to take over in time, so another peer" + " became leader");
             return Cli.REFUSED;
         }
         return Cli.OK;
@@ -81,7 +84,7 @@ final class HandoverCommand extends ServiceCommand {
     private static String leaderHint(List<PeerStatus> peers) {
         return find(peers, status -> status.serving() && status.leader() != null)
                 .map(peer -> "peer " + Objects.requireNonNull(peer.status()).leader()
-                        + " is the leader; add it to --connect")
+                        + " is the leader; add its address to --connect")
                 .orElse("no peer named by --connect knows the leader");
     }
 

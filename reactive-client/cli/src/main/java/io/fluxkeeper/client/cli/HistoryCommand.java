@@ -45,7 +45,7 @@ final class HistoryCommand extends ServiceCommand {
     @Parameters(
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "The path of the znode, which may have been deleted.")
+            description = "The path of an existing or deleted znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override

@@ -91,7 +91,7 @@ final class HoldersCommand extends ServiceCommand {
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, path.value(), path + " does not exist"));
         }
-        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // the owner of this ephemeral znode is the leader
+        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // a single-znode election: the owner leads
             byte[] data = service.await(client.raw().get(path.value())).data();
             return List.of(new Participant(true, stat.ctime(), LockQueueView.holderName(data), stat.ephemeralOwner()));
         }

@@ -39,7 +39,7 @@ abstract class HoldingCommand extends ServiceCommand {
             order = 1,
             paramLabel = "NAME",
             converter = Arguments.DataConverter.class,
-            description = "A name for this holder, stored in the znode's data.")
+            description = "A name for this holder, stored as the data of the holder's znode.")
     private @Nullable String name;
 
     @Parameters(

@@ -41,7 +41,7 @@ import reactor.core.scheduler.Schedulers;
         name = "import",
         sortOptions = false,
         description = {
-            "Creates the znodes in a file written by `export`, in file order, including missing parents.",
+            "Reads a file written by `export` and creates its znodes in order, along with any missing parents.",
             "Stops at the first znode that exists or cannot be written; rerun with --overwrite to continue.",
             ""
         })
@@ -59,7 +59,8 @@ final class ImportCommand extends ServiceCommand {
 
     @Option(
             names = "--overwrite",
-            description = "Overwrite the data of existing znodes. Also overwrite a znode's ACL if the file has one.")
+            description = "Overwrite the data of existing znodes. Also overwrite a znode's ACL if the file specifies"
+                    + " an ACL for it.")
     private boolean overwrite;
 
     @Option(

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
         name = "lead",
         sortOptions = false,
         description = {
-            "Runs a command while this process is the elected leader, and exits with its exit code.",
+            "Runs a command while this process is the elected leader, and exits with that command's exit code.",
             "The command is stopped before another process can lead, and restarted",
             "when this process is elected again.",
             ""

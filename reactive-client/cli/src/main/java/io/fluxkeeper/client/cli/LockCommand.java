@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
         name = "lock",
         sortOptions = false,
         description = {
-            "Runs a command while holding a lock, and exits with its exit code.",
+            "Runs a command while holding a lock, and exits with that command's exit code.",
             "The command is stopped before another client can acquire the lock.",
             ""
         })
@@ -30,7 +30,7 @@ final class LockCommand extends HoldingCommand {
                 names = {"-n", "--try"},
                 order = 3,
                 description = "Fail immediately if the lock is held.")
-        @SuppressWarnings("UnusedVariable") // never read: without --wait, time() is already zero
+        @SuppressWarnings("UnusedVariable") // the option only selects the default, which is not to wait
         private boolean tries;
 
         @Option(

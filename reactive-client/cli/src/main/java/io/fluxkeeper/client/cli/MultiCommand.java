@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "multi",
         sortOptions = false,
-        description = {"Runs several operations in one atomic transaction, and prints a line for each.", ""},
+        description = {"Runs several operations in one atomic transaction, and prints each result.", ""},
         footer = {
             "",
             "The JSON argument is a request body of the znode.multi API, with base64 data:",

@@ -6,7 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prompts for a password. Passwords are never passed as arguments, because other users of the machine can see those.
+ * Prompts for a password. The password is not taken from an argument, because other users of the machine can see
+ * command lines.
  */
 final class PasswordPrompt {
     /** The maximum number of bytes accepted from standard input. Every valid password is shorter. */

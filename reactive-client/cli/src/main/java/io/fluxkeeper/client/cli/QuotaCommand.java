@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         description = {"Prints the quota of a subtree and its usage, or changes the quota.", ""},
         footer = {
             "",
-            "The service rejects writes that exceed --znodes and --bytes.",
+            "The service rejects writes that would exceed the --znodes or --bytes limit.",
             "Limits that are not given stay unchanged. To remove a limit, set it to none."
         })
 final class QuotaCommand extends ServiceCommand {

@@ -98,7 +98,7 @@ final class RecursiveDelete {
                 if (zxid.equals(Zxid.ZERO)) {
                     throw gone;
                 }
-                more = false; // another client deleted the rest
+                more = false; // another client deleted the rest of the subtree
             } catch (BadRequestException refused) {
                 if (Failures.isUnsupported(refused)) {
                     return false;

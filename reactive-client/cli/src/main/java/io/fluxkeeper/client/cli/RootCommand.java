@@ -97,7 +97,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             paramLabel = "HOST:PORT[,...]",
             hideParamSyntax = true,
             defaultValue = "${env:FLUXKEEPER_CONNECT:-" + ADDRESS_DEFAULT + "}",
-            description = "Peer addresses; one is enough. A trailing /PATH sets a chroot for all paths."
+            description = "The addresses of one or more peers. A trailing /PATH sets a chroot for all paths."
                     + " Default: the environment variable FLUXKEEPER_CONNECT, or " + ADDRESS_DEFAULT)
     private String[] addresses = {ADDRESS_DEFAULT};
 
@@ -107,9 +107,9 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             order = 12,
             paramLabel = "[user:]NAME:PASSWORD",
             defaultValue = "${env:FLUXKEEPER_AUTH}",
-            description = "Digest credentials for ACLs. Add the prefix 'user:' to log in as an ensemble user, by"
-                    + " password or token. Prefer the environment variable FLUXKEEPER_AUTH, because other"
-                    + " local users can see command lines.")
+            description = "Authenticate with the digest scheme. To log in as an ensemble user instead, give"
+                    + " user:NAME:PASSWORD or user:NAME:TOKEN. Prefer the environment variable FLUXKEEPER_AUTH,"
+                    + " because other local users can see command lines.")
     private @Nullable String auth;
 
     @Option(
@@ -144,7 +144,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             scope = ScopeType.INHERIT,
             order = 40,
             description = "Print this help.")
-    @SuppressWarnings("UnusedVariable") // read by the parser
+    @SuppressWarnings("UnusedVariable") // picocli handles this option itself
     private boolean help;
 
     @Option(
@@ -152,7 +152,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             versionHelp = true,
             order = 50,
             description = "Print the version.")
-    @SuppressWarnings("UnusedVariable") // read by the parser
+    @SuppressWarnings("UnusedVariable") // picocli handles this option itself
     private boolean version;
 
     @Spec

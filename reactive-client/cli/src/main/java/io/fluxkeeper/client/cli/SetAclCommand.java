@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         description = {"Replaces the ACL of a znode, and prints the new ACL version.", ""},
         footer = {
             "",
-            "Permissions are letters of cdrwa: create and delete children, read, write, admin (change the ACL).",
+            "Permissions: c (create children), d (delete children), r (read), w (write), a (change the ACL).",
             "Examples: auth::cdrwa gives full access to the identities you authenticated as"
                     + " (--auth); world:anyone:r gives read access to everyone."
         })

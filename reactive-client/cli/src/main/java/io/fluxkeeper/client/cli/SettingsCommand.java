@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         name = "settings",
         sortOptions = false,
         description = {
-            "Prints the settings of the ensemble, or changes them atomically while it runs.",
+            "Prints the settings of the ensemble, or changes them atomically without a restart.",
             "Changes apply to all peers at once; a session keeps the timeout it was opened with.",
             "Raising semanticsVersion is permanent: older releases can no longer read the data.",
             ""

@@ -52,7 +52,7 @@ final class ShellCompleter implements Completer {
         OptionSpec previous = before.isEmpty() ? null : command.optionsMap().get(before.get(before.size() - 1));
         List<String> words = new ArrayList<>();
         if (previous != null && previous.arity().min() > 0 || before.contains("--")) {
-            return words; // the value of an option, or a program to run
+            return words; // the word is an option's value or an external program
         } else if (word.startsWith("-")) {
             words.addAll(command.optionsMap().keySet());
         } else if (!parsed.hasSubcommand() || command.helpCommand()) {

@@ -48,7 +48,7 @@ import picocli.CommandLine.ScopeType;
         })
 final class ShellLine extends CommandEnvironment {
     private static final String NEEDS_SESSION =
-            "it needs the terminal for its program and a separate session for its lock";
+            "that command needs its own session and passes the terminal to another program";
 
     /** Maps each command that is unavailable in the shell to the reason shown to the user. */
     static final Map<String, String> UNAVAILABLE = Map.of(
@@ -56,7 +56,7 @@ final class ShellLine extends CommandEnvironment {
             "lead", NEEDS_SESSION,
             "context", "a running shell cannot change its connection options",
             "shell", "shells cannot be nested",
-            "completion", "it sets up Bash",
+            "completion", "that command sets up tab completion for Bash",
             "server", "it is a separate program",
             "backup", "it uses the admin port");
 
@@ -68,7 +68,7 @@ final class ShellLine extends CommandEnvironment {
             scope = ScopeType.INHERIT,
             order = 40,
             description = "Print this help.")
-    @SuppressWarnings("UnusedVariable") // read by the parser
+    @SuppressWarnings("UnusedVariable") // picocli handles this option itself
     private boolean help;
 
     ShellLine(RootCommand root) {

@@ -62,7 +62,7 @@ final class StatusCommand extends ServiceCommand {
                     .console()
                     .printError("warning: these peers serve under different leaders " + leaders
                             + ". If this persists, they form separate ensembles that each accept writes:"
-                            + " back up both, and stop the one that clients must not use");
+                            + " back up each ensemble, then stop the one that clients must not use");
         }
     }
 

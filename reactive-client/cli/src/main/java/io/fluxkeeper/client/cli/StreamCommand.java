@@ -25,7 +25,7 @@ abstract class StreamCommand extends ServiceCommand {
             index = "0",
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "The path of the znode to watch, which does not have to exist yet.")
+            description = "The path of the znode to watch. The znode does not have to exist yet.")
     ZnodePath path = ZnodePath.ROOT;
 
     /**

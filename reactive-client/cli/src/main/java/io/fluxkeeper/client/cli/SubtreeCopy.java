@@ -52,7 +52,8 @@ final class SubtreeCopy {
     private static final int ACLS_AT_ONCE = 64;
 
     /**
-     * The service replaces the password hash in an ACL entry with this suffix if the client lacks the ADMIN permission.
+     * The suffix of a masked ACL id. The service returns it in place of the password hash to a client that lacks the
+     * ADMIN permission.
      */
     private static final String HIDDEN = ":x";
 
@@ -102,7 +103,7 @@ final class SubtreeCopy {
         this.targetService = targetService;
     }
 
-    /** Whether a partial copy and its marker exist at the destination. */
+    /** Whether the destination holds a partial copy, flagged by a marker znode. */
     boolean isIncomplete() {
         return incomplete;
     }
@@ -143,17 +144,18 @@ final class SubtreeCopy {
      */
     private void startOver() throws InterruptedException {
         if (incomplete && plan.to.isRoot()) {
-            // Starting over deletes the destination, which here is the client's chroot znode.
+            // Starting over would delete the destination. That is not allowed here, because the destination is the
+            // client's root znode.
             throw refused(
                     ErrorCode.TOO_BUSY,
                     plan.from,
-                    "the copy was abandoned because reading the source subtree restarted");
+                    "the copy was abandoned because the source had to resend the whole subtree");
         }
         if (++starts > STARTS_MAX) {
             throw refused(
                     ErrorCode.TOO_BUSY,
                     plan.from,
-                    "the copy was abandoned because reading the source subtree restarted " + STARTS_MAX
+                    "the copy was abandoned because the source had to resend the whole subtree " + STARTS_MAX
                             + " times; try again later");
         }
         batch.clear();
@@ -187,7 +189,8 @@ final class SubtreeCopy {
                     ErrorCode.SYSTEM_ERROR,
                     event.path(),
                     "the data of " + event.path()
-                            + " is damaged, and no reachable peer has a copy: set or delete it first");
+                            + " is damaged, and no reachable peer has a copy; overwrite or delete that znode, then"
+                            + " retry");
         }
         topExists |= isTop;
         ZnodePath path = plan.target(event.path());

@@ -50,7 +50,7 @@ final class SubtreeWalker {
          */
         void onZnode(Branch branch, ZnodePath path, @Nullable Stat stat);
 
-        /** Called when the whole branch has been visited. */
+        /** Called when a child of the subtree's root and all of that child's descendants have been visited. */
         void onBranchEnd(Branch branch);
     }
 
@@ -131,7 +131,7 @@ final class SubtreeWalker {
 
     private void visit(Section section, ServerReply.Listed page) {
         if (topStat == null) {
-            topStat = page.stat(); // the first response always lists the subtree's root
+            topStat = page.stat(); // the first response is always for the subtree's root
         }
         List<ListedChild> children = page.children();
         if (page.more() && !children.isEmpty()) {

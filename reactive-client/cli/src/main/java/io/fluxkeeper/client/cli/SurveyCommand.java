@@ -73,7 +73,7 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeWalker.Vis
                     return top;
                 }
             } catch (NumberFormatException notANumber) {
-                // reported below
+                // The exception below reports the invalid number.
             }
             throw new TypeConversionException("the number of entries must be 1 to " + MAX + ", not '" + text + "'");
         }

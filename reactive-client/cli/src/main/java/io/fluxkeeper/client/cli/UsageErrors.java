@@ -27,7 +27,7 @@ final class UsageErrors {
 
     private static final Pattern ADDRESS = Pattern.compile(".+:[0-9]+,?");
 
-    /** Maps the commands of other tools to their equivalents here. */
+    /** Maps a command of another tool, such as zkCli, to the equivalent Fluxkeeper command. */
     private static final Map<String, String> COMMANDS = Map.ofEntries(
             Map.entry("deleteall", "delete --recursive"),
             Map.entry("rmr", "delete --recursive"),
@@ -51,7 +51,7 @@ final class UsageErrors {
             Map.entry("mntr", "status"),
             Map.entry("cli", "shell"));
 
-    /** Maps the options of other tools to a hint on the equivalent here. */
+    /** Maps an option of another tool, such as zkCli, to a hint that says what to use instead. */
     private static final Map<String, String> OPTIONS = Map.ofEntries(
             Map.entry("-server", CONNECT_HINT),
             Map.entry("--server", CONNECT_HINT),
@@ -102,7 +102,7 @@ final class UsageErrors {
     static String noSuchCommand(@Nullable String typed, CommandLine at) {
         String word = String.valueOf(typed);
         if (ADDRESS.matcher(word).matches()) {
-            return "there is no command '" + word + "'; separate addresses by commas, without blanks";
+            return "there is no command '" + word + "'; separate addresses with commas and no spaces";
         }
         if (isUnavailableInShell(word, at)) {
             return "'" + word + "' is not available in the shell, because " + ShellLine.UNAVAILABLE.get(word)
@@ -138,7 +138,7 @@ final class UsageErrors {
         String name = typed.contains("=") ? typed.substring(0, typed.indexOf('=')) : typed;
         String message = "there is no option " + name;
         if (hasProgram(at)) {
-            return message + "; if it belongs to the program to run, put -- before the program's name";
+            return message + "; to pass this option to your program, put -- before the program's name";
         }
         String instead = OPTIONS.get(name);
         if (instead != null) {
@@ -150,7 +150,7 @@ final class UsageErrors {
         if (near.isPresent()) {
             return message + "; did you mean " + near.get() + "?";
         }
-        return takesData(at) ? message + "; if it is data, put -- before it: -- " + typed : message;
+        return takesData(at) ? message + "; to store this text as data, put -- before it: -- " + typed : message;
     }
 
     private static String tooMany(String word, CommandLine at) {
@@ -184,6 +184,6 @@ final class UsageErrors {
         }
         int port = words.indexOf("-p");
         String address = port >= 0 && port + 1 < words.size() ? host + ":" + words.get(port + 1) : host + ":PORT";
-        return "-h is for help; to name a peer, use -c " + address;
+        return "-h prints the help; to connect to a peer, use -c " + address;
     }
 }

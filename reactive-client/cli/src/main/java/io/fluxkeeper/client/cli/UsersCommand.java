@@ -24,11 +24,11 @@ import picocli.CommandLine.Spec;
             "users                     list all users and the names of their tokens",
             "users add NAME            add a user",
             "users passwd NAME         change a user's password",
-            "users token NAME PROGRAM  create and print a token for a program; --remove revokes it",
+            "users token NAME PROGRAM  create and print a program's token, or revoke it with --remove",
             "users remove NAME         remove a user and close the user's connections",
             "",
             "Passwords are read from the terminal, or from standard input.",
-            "Users authenticate with --auth user:NAME:PASSWORD, or a token in place of the password."
+            "Users authenticate with --auth user:NAME:PASSWORD or --auth user:NAME:TOKEN."
         })
 final class UsersCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("NAME", "PASSWORD", "TOKENS");

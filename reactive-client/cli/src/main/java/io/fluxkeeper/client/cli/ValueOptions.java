@@ -39,8 +39,8 @@ final class ValueOptions extends DataOptions {
         if (piped != null && piped.lines().count() == 1) {
             environment
                     .console()
-                    .printError("the value is stored with its trailing newline; use -n (--strip-newline) to remove it,"
-                            + " or --file - to keep it without this warning");
+                    .printError("the value is stored with its trailing newline; use -n (--strip-newline) to remove"
+                            + " the newline, or '--file -' to keep the newline without this warning");
         }
         return data;
     }

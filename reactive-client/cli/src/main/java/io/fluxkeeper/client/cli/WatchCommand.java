@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
             "COMMAND gets each change in the environment variables FLUXKEEPER_TYPE,",
             "FLUXKEEPER_PATH, FLUXKEEPER_VERSION, FLUXKEEPER_ZXID and FLUXKEEPER_POSITION.",
             "With --data, COMMAND gets the znode's data on standard input.",
-            "If COMMAND fails, the watch prints an error and continues. When the watch",
-            "later ends, fluxkeeper's own exit code is 1."
+            "If COMMAND fails, the watch prints an error and continues. In that case,",
+            "fluxkeeper exits with code 1 when the watch ends."
         })
 final class WatchCommand extends StreamCommand {
     /** Which znodes to watch. */
@@ -56,7 +56,7 @@ final class WatchCommand extends StreamCommand {
             converter = Arguments.PositionConverter.class,
             description = "Resume after a position printed by an earlier watch, such as 4:17@9f3c01ab. A zxid without"
                     + " the @ suffix is also accepted, but"
-                    + " cannot detect that the ensemble was wiped or restored. Default: now.")
+                    + " then the watch cannot detect that the ensemble was wiped or restored. Default: now.")
     private @Nullable ChangePosition from;
 
     @Option(names = "--data", order = 9, description = "Also print the znode's new data for each change.")

@@ -60,10 +60,11 @@ class DataOptionsIT {
     @Test
     void atFileArgumentIsStoredLiterallyWithAHint() {
         assertThat(run("", "set", "/a", "@" + FILE_THAT_EXISTS))
-                .isEqualTo(new CliResult(
-                        0,
-                        "version 1\n",
-                        "fluxkeeper: '@pom.xml' is stored as typed; --file pom.xml stores that file\n"));
+                .isEqualTo(
+                        new CliResult(
+                                0,
+                                "version 1\n",
+                                "fluxkeeper: '@pom.xml' is stored as typed; to store the file's contents, use --file pom.xml\n"));
         assertThat(storedText()).isEqualTo("@" + FILE_THAT_EXISTS);
     }
 
@@ -118,7 +119,7 @@ class DataOptionsIT {
     void aDashWithoutInputIsStoredAsADash() {
         assertThat(run("", "set", "/a", "-").err())
                 .isEqualTo(
-                        "fluxkeeper: standard input is empty, so a literal '-' is stored; use --file - to store empty data\n");
+                        "fluxkeeper: standard input is empty, so a literal '-' is stored; use '--file -' to store empty data\n");
         assertThat(storedText()).isEqualTo("-");
     }
 

@@ -45,7 +45,7 @@ final class KeyStoreFile {
             return null;
         }
         boolean jks = ByteBuffer.wrap(bytes).getInt() == JKS_MAGIC;
-        boolean pkcs12 = bytes[0] == DER_SEQUENCE && bytes[1] < 0; // a long-form DER length rules out ASCII text
+        boolean pkcs12 = bytes[0] == DER_SEQUENCE && bytes[1] < 0; // the second byte's high bit rules out ASCII text
         return jks || pkcs12 ? new KeyStoreFile(file, jks ? "JKS" : "PKCS12", bytes, password.read()) : null;
     }
 
@@ -102,7 +102,7 @@ final class KeyStoreFile {
                 throw new TlsFileException(
                         file,
                         keys.isEmpty()
-                                ? "has no private key; is it the trust store?"
+                                ? "has no private key; check that this file is the key store, not the trust store"
                                 : "has several private keys, " + candidates
                                         + "; remove all but one with keytool -delete",
                         null);

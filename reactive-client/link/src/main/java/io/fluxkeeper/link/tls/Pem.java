@@ -69,7 +69,7 @@ final class Pem {
                 case "ENCRYPTED PRIVATE KEY" -> {
                     return key(file, decrypt(file, block.content, password.read()));
                 }
-                default -> {} // certificates may be in the same file
+                default -> {} // skip other PEM blocks, such as certificates
             }
         }
         throw new TlsFileException(file, "has no private key in PEM format (BEGIN PRIVATE KEY)", null);
@@ -90,8 +90,8 @@ final class Pem {
         } catch (IOException | GeneralSecurityException failure) {
             throw new TlsFileException(
                     file,
-                    "is encrypted, and " + TlsFileException.WRONG_PASSWORD + ", or the cipher is not supported;"
-                            + " set the password, or decrypt the key with openssl pkey",
+                    "is encrypted and cannot be decrypted. Either " + TlsFileException.WRONG_PASSWORD + ", or the"
+                            + " cipher is not supported; set the password, or decrypt the key with openssl pkey",
                     failure);
         }
     }
@@ -140,8 +140,8 @@ final class Pem {
     }
 
     /**
-     * Reads the file as text. Decodes it as UTF-16 if it starts with that byte order mark, because some Windows editors
-     * save files that way.
+     * Reads the file as text. A file that starts with a UTF-16 byte order mark is decoded as UTF-16, because some
+     * Windows editors save files that way.
      */
     private static String text(Path file) {
         byte[] bytes = TlsFiles.read(file);

@@ -32,14 +32,15 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .description("Sessions that have expired")
                 .register(registry);
         Gauge.builder("fluxkeeper.client.config.invalid", rebinder::invalidCount)
-                .description("Imports and LiveProperties that keep their previous value because the new one is invalid")
+                .description("Number of configuration imports and LiveProperties that keep their previous value"
+                        + " because the new one is invalid")
                 .register(registry);
         leadership
                 .offices()
                 .subscribe(election -> Gauge.builder(
                                 "fluxkeeper.client.leader", () -> leadership.isLeader(election) ? 1 : 0)
                         .tag("office", election)
-                        .description("1 while this instance is the leader of the election named by the office tag")
+                        .description("1 while this instance is the leader of the election named by the 'office' tag")
                         .register(registry));
     }
 }

@@ -17,8 +17,8 @@ record CloudDecryption(ConfigurableEnvironment environment) {
 
     void update() {
         MutablePropertySources sources = environment.getPropertySources();
-        // Skip this if nothing is encrypted. Also skip it in Spring Cloud's bootstrap and legacy modes, which do not
-        // decrypt through DecryptEnvironmentPostProcessor.
+        // Skip decryption if nothing is encrypted. Also skip it in Spring Cloud's bootstrap and legacy modes, which do
+        // not decrypt through DecryptEnvironmentPostProcessor.
         if (PropertyUtils.bootstrapEnabled(environment)
                 || PropertyUtils.useLegacyProcessing(environment)
                 || !sources.contains(SOURCE) && !importsEncryptedValue()) {

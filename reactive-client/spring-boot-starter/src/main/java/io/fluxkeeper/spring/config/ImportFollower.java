@@ -89,7 +89,7 @@ final class ImportFollower implements SmartLifecycle {
         if (keys.isEmpty()) {
             return;
         }
-        LOG.info("Imported configuration {} has changed: {}", next.getName(), keys);
+        LOG.info("Imported configuration {} has changed; affected properties: {}", next.getName(), keys);
         try {
             context.getBeanProvider(CloudDecryption.class).ifAvailable(CloudDecryption::update);
             rebinder.rebind();

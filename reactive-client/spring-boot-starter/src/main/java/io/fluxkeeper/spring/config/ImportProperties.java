@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Settings for imported configuration.
  *
- * @param timeout How long startup waits for imported configuration. If 0, it is read only after startup.
+ * @param timeout How long startup waits for imported configuration. If 0, the configuration is read only after startup.
  * @param refresh Whether changes to imported configuration are applied to the running application.
  * @param format Format of the document in the child znode named by data-key. If unset, that child is a plain value.
  * @param dataKey Name of the child znode that holds a document, if a format is set.

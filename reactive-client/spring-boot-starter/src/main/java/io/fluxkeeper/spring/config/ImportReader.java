@@ -59,7 +59,8 @@ abstract class ImportReader implements Ordered {
         List<ImportedPath> pending = ZnodePropertySource.allOf(environment).stream()
                 .map(ZnodePropertySource::imported)
                 .filter(imported -> imported.root == null)
-                .sorted(Comparator.comparing(imported -> imported.ofProfile)) // report base path errors first
+                // Read base paths before profile-specific paths, so that errors in a base path are reported first.
+                .sorted(Comparator.comparing(imported -> imported.ofProfile))
                 .toList();
         if (pending.isEmpty()) {
             return;
@@ -93,7 +94,7 @@ abstract class ImportReader implements Ordered {
                         : " below the root " + imported.root.value();
                 throw new SetupException(
                         imported + " cannot be imported: there is no such znode" + where,
-                        "Create the znode, or import optional:" + imported + " to start without it.");
+                        "Create the znode, or make the import optional by writing 'optional:" + imported + "'.");
             }
             return source;
         } catch (FluxkeeperException failed) {
@@ -102,12 +103,13 @@ abstract class ImportReader implements Ordered {
                         imported + " cannot be imported: " + failed.getMessage(),
                         failed instanceof RefusedException
                                 ? "Check fluxkeeper.username, fluxkeeper.password, fluxkeeper.auth-scheme and the znode's ACL."
-                                : "Check the ensemble and the fluxkeeper.* properties, or prefix the import with 'optional:'"
-                                        + " to start without it.",
+                                : "Check the ensemble and the fluxkeeper.* properties. To start without this"
+                                        + " configuration, prefix the import with 'optional:'.",
                         failed);
             }
             unreachable = failed instanceof NotReachableException;
-            log.warn("Starting without " + imported + "; it will be applied once it can be read: "
+            log.warn("Starting without " + imported + ". This configuration will be applied as soon as it can be"
+                    + " read. Cause: "
                     + failed.getMessage());
             return ZnodePropertySource.unread(imported);
         }

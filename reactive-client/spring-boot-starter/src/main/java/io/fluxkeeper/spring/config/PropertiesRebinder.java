@@ -34,7 +34,8 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
             throw new SetupException(
                     "LiveProperties<" + type.getName()
                             + "> needs exactly one @ConfigurationProperties bean of that type",
-                    "Annotate the type, and register it with @ConfigurationPropertiesScan or @EnableConfigurationProperties.");
+                    "Annotate the type with @ConfigurationProperties, and register it with"
+                            + " @ConfigurationPropertiesScan or @EnableConfigurationProperties.");
         }
         T first = context.getBean(names[0], type);
         Supplier<?> binding = bindingOf(names[0], type);

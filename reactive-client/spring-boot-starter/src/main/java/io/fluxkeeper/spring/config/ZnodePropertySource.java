@@ -51,8 +51,9 @@ public final class ZnodePropertySource extends MapPropertySource {
     }
 
     /**
-     * Streams this import's current version, then a new one after each transaction that changes it. A slow subscriber
-     * gets the latest. Fails if the imported znode is unreadable or a document is invalid.
+     * Streams a property source with the current configuration, then a new source after each transaction that changes
+     * the imported znodes. A slow subscriber gets the latest. Fails if the imported znode is unreadable or a document
+     * is invalid.
      */
     public Flux<ZnodePropertySource> versions(FluxkeeperClient client) {
         return versions(client, Mono::error);

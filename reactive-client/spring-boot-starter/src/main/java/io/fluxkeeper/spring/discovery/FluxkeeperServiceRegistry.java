@@ -117,7 +117,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
 
         private void onJoined(Membership membership) {
             if (joined.tryEmitValue(membership).isSuccess()) {
-                LOG.info("Registered {} as {}", registration.getUri(), path);
+                LOG.info("Registered service instance {} at znode {}", registration.getUri(), path);
             } else { // the instance was deregistered while it was registering
                 membership.leave().subscribe();
             }

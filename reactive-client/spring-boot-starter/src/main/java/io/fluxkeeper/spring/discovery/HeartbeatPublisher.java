@@ -42,7 +42,8 @@ final class HeartbeatPublisher implements SmartLifecycle {
                 .publishOn(Schedulers.boundedElastic(), 1)
                 .subscribe(
                         change -> publish(),
-                        failed -> LOG.warn("No longer watching the services: {}", failed.getMessage()));
+                        failed -> LOG.warn(
+                                "Stopped watching for service changes after an error: {}", failed.getMessage()));
     }
 
     private void publish() {

@@ -77,8 +77,8 @@ final class Candidacy {
     }
 
     /**
-     * Interrupts any running {@link LeaderOnly} methods, and leaves the election once they have returned. The result
-     * completes when they have returned or the timeout has passed.
+     * Interrupts any running {@link LeaderOnly} methods, and leaves the election once they have returned. The returned
+     * {@code Mono} completes when the methods have returned or the timeout has passed.
      */
     Mono<Void> withdraw(Duration timeout) {
         joined = false;

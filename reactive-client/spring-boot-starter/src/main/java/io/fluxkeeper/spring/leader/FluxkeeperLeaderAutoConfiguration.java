@@ -13,10 +13,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/**
- * Enables {@link LeaderOnly}. If Fluxkeeper is disabled, annotated methods run on no instance rather than on all of
- * them.
- */
+/** Enables {@link LeaderOnly}. If Fluxkeeper is disabled, annotated methods are skipped on every instance. */
 @AutoConfiguration
 @EnableConfigurationProperties(LeaderProperties.class)
 public final class FluxkeeperLeaderAutoConfiguration {

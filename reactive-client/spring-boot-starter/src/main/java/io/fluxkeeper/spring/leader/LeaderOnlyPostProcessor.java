@@ -89,13 +89,13 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0
                 || Modifier.isFinal(method.getDeclaringClass().getModifiers())) {
             throw new SetupException(
-                    what + ", which a proxy cannot override",
-                    "Remove private, static and final from the method, and final from its class.");
+                    what + ", because a Spring proxy cannot override the method",
+                    "Make sure that the method is not private, static or final, and that its class is not final.");
         }
         if (!RETURN_TYPES.contains(method.getReturnType())) {
             throw new SetupException(
-                    what + ", because a skipped call would have no return value",
-                    "Return void, Mono, Flux or Publisher.");
+                    what + ", because the method is skipped on non-leaders and would have no value to return",
+                    "Change the method's return type to void, Mono, Flux or Publisher.");
         }
         leadership.get().ifPresent(all -> all.standFor(electionOf(method)));
     }

@@ -56,7 +56,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         this.events = events;
     }
 
-    /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance has already joined it. */
+    /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance is already a candidate. */
     public synchronized void standFor(String election) {
         if (!candidacies.containsKey(election)) {
             Candidacy added = new Candidacy(client, pathOf(election), leading -> announce(election, leading));
@@ -71,7 +71,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private ZnodePath pathOf(String election) {
         if (path == null) {
             throw new SetupException(
-                    "Leader election needs an application name or a path. Without one, unrelated applications"
+                    "Leader election needs an application name or a path. Otherwise, unrelated applications"
                             + " would compete in the same election",
                     "Set spring.application.name or fluxkeeper.leader.path.");
         }
@@ -87,7 +87,10 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     private void announce(String election, boolean leading) {
-        LOG.info("This instance {} the election \"{}\"", leading ? "leads" : "no longer leads", election);
+        LOG.info(
+                "This instance {} the election \"{}\"",
+                leading ? "is now the leader in" : "is no longer the leader in",
+                election);
         announcer.schedule(() -> events.publishEvent(new LeadershipChangedEvent(election, leading)));
     }
 
@@ -96,7 +99,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return isLeader(DEFAULT_OFFICE);
     }
 
-    /** Whether this instance is the leader of the named election; false if it has not joined it. */
+    /** Whether this instance is the leader of the named election; false if this instance is not a candidate. */
     public boolean isLeader(String election) {
         return leaderTask(election).isPresent();
     }
@@ -111,7 +114,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return candidacies.keySet().stream().filter(this::isLeader).toList();
     }
 
-    /** Streams the names of the elections that this instance has joined, and of those it joins later. */
+    /** Streams the name of each election that this instance has joined or joins later. */
     public Flux<String> offices() {
         return names.asFlux();
     }

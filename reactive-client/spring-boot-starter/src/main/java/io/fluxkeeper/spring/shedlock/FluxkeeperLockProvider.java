@@ -85,7 +85,8 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
             return Instant.parse(text);
         } catch (DateTimeParseException invalid) {
             throw new IllegalStateException(
-                    znode + " is not a ShedLock lock, because it has no timestamp: delete it, or rename the lock",
+                    znode + " is not a ShedLock lock, because its data is not a timestamp. Delete the znode or use a"
+                            + " different lock name",
                     invalid);
         }
     }

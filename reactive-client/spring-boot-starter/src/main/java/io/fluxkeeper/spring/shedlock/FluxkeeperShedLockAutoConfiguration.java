@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 
-/** Gives ShedLock a provider, unless the application has one. */
+/** Registers a ShedLock lock provider, unless the application defines its own. */
 @AutoConfiguration
 @ConditionalOnFluxkeeper
 @ConditionalOnClass(LockProvider.class)

@@ -54,8 +54,8 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
             throw failed;
         }
         beans.registerSingleton(NAME, ensemble);
-        beans.registerDisposableBean(
-                NAME, () -> ensemble.close().block(TIMEOUT)); // registered first, so destroyed last
+        // The ensemble is registered before the application's beans, so Spring destroys it after them.
+        beans.registerDisposableBean(NAME, () -> ensemble.close().block(TIMEOUT));
     }
 
     private static void pointAt(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {

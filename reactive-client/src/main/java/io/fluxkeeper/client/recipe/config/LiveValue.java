@@ -26,7 +26,7 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
                     ready.tryEmitValue(this);
                 },
                 failed -> {
-                    LOG.warn("stopped watching a setting; keeping its last value", failed);
+                    LOG.warn("stopped watching a setting after an error; the last value stays in effect", failed);
                     ready.tryEmitError(failed);
                 },
                 ready::tryEmitEmpty);

@@ -96,8 +96,8 @@ public final class Setting<T> {
     }
 
     /**
-     * Emits after the initial read and after each transaction that changes the stored data. Each item holds the new
-     * value, or is empty if the value is unchanged, missing or invalid.
+     * Emits after the initial read and after each transaction that writes to the setting's znodes. Each item holds the
+     * decoded value. The item is empty if the data is missing, is invalid, or decodes to the same value as before.
      */
     private Flux<Optional<T>> updates(FluxkeeperClient client, boolean tree) {
         ObserveSpec spec = tree ? ObserveSpec.subtree(path.value()) : ObserveSpec.znode(path.value());
@@ -114,7 +114,7 @@ public final class Setting<T> {
     /**
      * Returns the new value, or null if there is nothing to emit.
      *
-     * @param last the last value emitted; reset to null by invalid data
+     * @param last the last value emitted; this method resets it to null if the stored data is invalid
      */
     private @Nullable T readIfChanged(
             SettingCodec<T> document,

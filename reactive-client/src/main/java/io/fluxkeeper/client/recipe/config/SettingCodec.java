@@ -29,8 +29,9 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
     }
 
     /**
-     * Whether both encodings decode to the same value. They can differ if a preserved field is really an alias of a
-     * declared field, in which case its old value would override the update.
+     * Whether the JSON with preserved unknown fields ({@code merged}) decodes to the same value as the JSON without
+     * them ({@code plain}). The values can differ if a preserved field is an alias of a declared field, because the
+     * alias would override the update.
      */
     private boolean decodeAlike(byte[] merged, byte[] plain) {
         try {

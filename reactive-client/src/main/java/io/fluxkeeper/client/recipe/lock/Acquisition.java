@@ -53,7 +53,7 @@ final class Acquisition implements Subscription {
     /** The transient failure that caused the last retry, or null. */
     private @Nullable Throwable lastTransientFailure;
 
-    /** A lease that was acquired before the subscriber requested it. */
+    /** Holds the acquired lease until the subscriber signals demand; otherwise null. */
     private @Nullable Lease ready;
 
     Acquisition(FluxkeeperClient client, LockSpec spec, CoreSubscriber<? super Lease> actual) {

@@ -27,8 +27,9 @@ final class CuratorNames {
     private static final String WRITE = "__WRIT__";
 
     /**
-     * Marks an extra znode that represents a lock node to Curator (see the class comment). These names sort after the
-     * names of real lock nodes, so a client that reads only the first child never gets a twin.
+     * The name fragment that identifies a twin: an extra znode that represents a lock node to Curator (see the class
+     * comment). These names sort after the names of real lock nodes, so a client that reads only the first child never
+     * gets a twin.
      */
     private static final String TWIN = "-twin-";
 
@@ -55,7 +56,10 @@ final class CuratorNames {
         return kind == Kind.SHARED ? READ : WRITE;
     }
 
-    /** Parses the name of a node created by one of the two Curator recipes; null for any other name. */
+    /**
+     * Parses the name of a node created by Curator's {@code LeaderLatch} or {@code InterProcessReadWriteLock}; null for
+     * any other name.
+     */
     static @Nullable LockNodeName nodeName(String name) {
         Matcher matcher = CURATOR_NODE_NAME.matcher(name);
         return matcher.find()

@@ -85,7 +85,7 @@ public final class DistributedLock {
 
     static void requireSession(FluxkeeperClient client) {
         if (client.sessionTimeout().isZero()) {
-            throw new IllegalArgumentException("a lock needs a session; this client has none");
+            throw new IllegalArgumentException("a lock needs a session, but this client was built withoutSession()");
         }
     }
 

@@ -23,7 +23,7 @@ final class IdleDirectories {
     /** How long a directory is kept after its lock is released, so that a busy lock need not recreate it each time. */
     private static final Duration IDLE_MIN = Duration.ofSeconds(5);
 
-    /** Limits how long a deletion can delay closing the client. */
+    /** Limits how long the deletion of an unused lock directory can delay closing the client. */
     private static final Duration CLOSE_DELAY_MAX = Duration.ofSeconds(1);
 
     private record Release(FluxkeeperClient client, Zxid zxid, long nanos, AtomicReference<@Nullable Stat> stat) {}
@@ -58,8 +58,8 @@ final class IdleDirectories {
     }
 
     /**
-     * Returns the directory's stat as cached at the last release, which saves a read; null if none is cached. The stat
-     * may be stale, so this call also clears it. A retried acquisition then reads a fresh stat.
+     * Removes and returns the directory stat that was cached when the lock was last released; null if none is cached.
+     * The cached stat saves a read but may be stale, so it is used only once and a retry reads a fresh stat.
      */
     @Nullable Stat pollStat(FluxkeeperClient client, ZnodePath path) {
         Release last = lastReleases.get(new Directory(client.root(), path));

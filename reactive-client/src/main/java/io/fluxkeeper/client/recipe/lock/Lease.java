@@ -69,8 +69,8 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Releases the lock after all earlier writes. Completes when the next waiter can acquire it, and never fails.
-     * Idempotent; cancelling does not stop the release.
+     * Releases the lock after this client's earlier writes. The returned {@code Mono} never fails, and completes when
+     * the next waiter can acquire the lock. Idempotent; cancelling does not stop the release.
      */
     public Mono<Void> release() {
         return Mono.defer(() -> {

@@ -47,8 +47,8 @@ final class LockDirectories {
     }
 
     /**
-     * Deletes the directory if it is temporary and empty, and no child was created or deleted after {@code released}.
-     * Then deletes any temporary ancestors that have become empty. Ignores failures.
+     * Deletes a temporary lock directory if it is empty and its list of children has not changed since the zxid
+     * {@code released}. Then deletes any temporary ancestors that have become empty. Ignores failures.
      */
     static Mono<Void> deleteIfUnusedSince(FluxkeeperClient client, ZnodePath directory, Zxid released) {
         return client.at(directory.value())

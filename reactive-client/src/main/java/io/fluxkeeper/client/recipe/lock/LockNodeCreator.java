@@ -66,7 +66,10 @@ final class LockNodeCreator {
         this.data = LockNodeData.newFor(spec.holder()).toBytes();
     }
 
-    /** Creates any missing lock directories. Creates no lock nodes yet, so it is safe to cancel. */
+    /**
+     * Creates any missing lock directories, and then emits a creator for the lock nodes. Cancelling is safe, because no
+     * lock node exists yet.
+     */
     static Mono<LockNodeCreator> to(
             LockSpec spec, FluxkeeperClient client, FluxkeeperClient session, Set<ZnodePath> withCurator) {
         IdleDirectories idle = IdleDirectories.of(client);
@@ -74,8 +77,8 @@ final class LockNodeCreator {
                 .map(part -> idle.pollStat(client, part.path()))
                 .filter(Objects::nonNull)
                 .toList();
-        // A try-lock always reads the directories, so that the read fails during an outage. A create would not fail: it
-        // is retried for as long as the session lives.
+        // A try-lock ignores cached stats, because it must fail during an outage. Reading the directories fails in that
+        // case, whereas creating the lock nodes would be retried for as long as the session lives.
         if (known.size() == spec.parts().size() && !spec.isTryLock()) {
             return Mono.just(new LockNodeCreator(client, session, spec, known, true, withCurator));
         }
@@ -122,8 +125,8 @@ final class LockNodeCreator {
                         .filter(ServerReply.Chosen::held)
                         .map(done -> taken(done.results(), done.zxid()))
                         .switchIfEmpty(restart)
-                        // An older ensemble rejects conditional transactions. Deleting a lock directory needs one too,
-                        // so directories are never deleted there and a freshly read stat needs no check.
+                        // An older ensemble rejects conditional transactions. It therefore cannot delete unused lock
+                        // directories either, so a freshly read stat needs no check.
                         .onErrorResume(BadRequestException.class, unsupported -> cached ? restart : unchecked);
     }
 
@@ -200,7 +203,8 @@ final class LockNodeCreator {
     private Mono<Void> writeBarrier() {
         return session.raw()
                 .multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
-                .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
+                // The no-op check fails if the client's root (chroot) was deleted, which is harmless here.
+                .onErrorComplete(NoNodeException.class)
                 .then()
                 .retryWhen(RetryPolicy.of("recovering the lock request for " + spec));
     }

@@ -32,7 +32,7 @@ final class LockNodeMonitor {
     private final LockNode node;
     private final Set<ZnodePath> znodes;
 
-    /** The zxid at which the nodes were last known to exist. */
+    /** The zxid at which the lock nodes were last known to exist. */
     private volatile Zxid seen;
 
     private LockNodeMonitor(FluxkeeperClient session, WaitQueue queue) {

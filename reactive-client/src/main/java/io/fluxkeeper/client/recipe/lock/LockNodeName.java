@@ -5,9 +5,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a lock node: {@code in100000000a2-latch--__WRIT__-sole-lock-0000000007}. It starts with the czxid of the
- * lock directory, so names are never reused, even if the directory is recreated and its sequence numbers restart.
- * Checking that the znode exists therefore proves that the lock is still held.
+ * The name of a lock node: {@code in100000000a2-latch--__WRIT__-sole-lock-0000000007}. The name starts with the czxid
+ * of the lock directory, so names are never reused, even if the directory is recreated and its sequence numbers
+ * restart. Checking that the znode exists therefore proves that the lock is still held.
  *
  * <p>The suffix is read by all versions of this client and by Curator's {@code InterProcessMutex} and
  * {@code LeaderSelector}. The middle part is for Curator's other recipes; see {@link CuratorNames}.
@@ -42,7 +42,9 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
         return start(directory) + (twins ? "" : CuratorNames.sortingFirst(kind)) + kind.mark;
     }
 
-    /** The prefix that this client library gives to every node name in the lock directory with this czxid. */
+    /**
+     * Returns the common prefix of this library's lock node names in one lock directory, given the directory's czxid.
+     */
     static String start(Zxid directory) {
         return "in" + Long.toHexString(directory.value());
     }

@@ -44,7 +44,8 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
                 session.raw()
                         .set(node.pathOf(node.last()).value(), data)
                         .retryWhen(retryUntilAccepted())
-                        .subscribe(updated -> {}, gone -> {}); // if the node is gone, the waiter sees its deletion
+                        // Ignore a failure: if the lock node is gone, its deletion wakes the next waiter.
+                        .subscribe(updated -> {}, gone -> {});
             }
         }
     }

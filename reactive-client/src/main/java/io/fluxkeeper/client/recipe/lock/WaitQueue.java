@@ -85,7 +85,7 @@ final class WaitQueue {
     /**
      * Completes when this node holds the lock. Safe to cancel at any time.
      *
-     * @param busy runs instead of waiting, for a try-lock; null to wait
+     * @param busy for a try-lock, the action to run if the lock is unavailable; null to wait for the lock
      */
     Mono<Void> awaitTurn(@Nullable Mono<Void> busy) {
         return Mono.defer(this::nextWatch)
@@ -107,7 +107,10 @@ final class WaitQueue {
                 .then();
     }
 
-    /** Returns the change to wait for before checking again; empty if this node holds the lock. */
+    /**
+     * Emits the spec of a watch for the next change that could grant the lock. Completes empty if this lock node
+     * already holds the lock.
+     */
     private Mono<WatchSpec> nextWatch() {
         Mono<WatchSpec> thorough = Mono.defer(this::scanQueue);
         Mono<WatchSpec> obstacle = namesInOrder && node.part().kind() == Kind.EXCLUSIVE
@@ -130,7 +133,8 @@ final class WaitQueue {
                 .childPages(ChildrenSpec.of(path))
                 .doOnNext(this::requireSameDirectory)
                 .takeUntil(page -> node.part().kind() == Kind.PERMIT
-                        && page.names().contains(node.last().name())) // successors are irrelevant
+                        // Nodes behind ours in the queue cannot block our node.
+                        && page.names().contains(node.last().name()))
                 .concatMap(this::withoutPersistentChildren, 0)
                 .collect(() -> new QueueScan(node), QueueScan::add)
                 .flatMap(this::evaluate);
@@ -138,7 +142,7 @@ final class WaitQueue {
 
     /**
      * Filters out children that are not lock nodes. A persistent znode such as {@code block-0000000000} would otherwise
-     * be mistaken for one because of its name.
+     * be mistaken for a lock node because of its name.
      */
     private Mono<ServerReply.ChildNames> withoutPersistentChildren(ServerReply.ChildNames page) {
         if (page.names().stream().allMatch(LockNodeName::hasKnownPrefix)) {
@@ -158,7 +162,8 @@ final class WaitQueue {
                         .child(child)
                         .stat()
                         .map(stat -> !stat.ephemeralOwner().equals(SessionId.NONE))
-                        .onErrorReturn(RefusedException.class, true); // an unreadable child may hold the lock
+                        // Treat an unreadable child as a lock node, because it may hold the lock.
+                        .onErrorReturn(RefusedException.class, true);
     }
 
     /** Fails if the lock directory was recreated, because its sequence numbers have then restarted. */
@@ -196,8 +201,8 @@ final class WaitQueue {
         return client.raw().existence(before, Freshness.local()).map(predecessor -> {
             Stat stat = predecessor.stat();
             if (stat == null) {
-                return WatchSpec.znode(before)
-                        .after(scanZxid); // deleted since the listing, so this watch fires at once
+                // The predecessor was deleted after the scan, so this watch fires immediately.
+                return WatchSpec.znode(before).after(scanZxid);
             }
             return stat.version() > 0
                     ? WatchSpec.children(path).only(EventType.DELETED).after(scanZxid)

@@ -2,10 +2,12 @@ package io.fluxkeeper.client.recipe.member;
 
 /** The load-balancing strategy that picks a service instance for each call. */
 public enum Choice {
-    /** Each instance in turn. */
+    /** Picks each instance in turn. */
     ROUND_ROBIN,
-    /** A random instance. */
+    /** Picks a random instance. */
     RANDOM,
-    /** The instance with the fewest in-flight calls from this {@link ServicePicker}. Ties are broken round-robin. */
+    /**
+     * Picks the instance with the fewest in-flight calls from this {@link ServicePicker}. Ties are broken round-robin.
+     */
     LEAST_LOADED
 }

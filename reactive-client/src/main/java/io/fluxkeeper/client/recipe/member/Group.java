@@ -24,8 +24,8 @@ public final class Group {
 
     /**
      * Joins a group until {@link Membership#leave} is called or the client is closed. A lasting client rejoins in each
-     * new session. Emits once the member is visible. If the name is taken, for example by a killed earlier run of this
-     * program, waits until that member is gone. Cancelling before then leaves no znode behind.
+     * new session. Emits once the member is visible. If the name is taken, for example by a killed process whose
+     * session has not expired yet, waits until that member is gone. Cancelling the wait leaves no znode behind.
      *
      * @param name the member's name, a single path segment
      * @param data the data that other clients see; must not be modified afterwards
@@ -33,7 +33,8 @@ public final class Group {
     public Mono<Membership> join(FluxkeeperClient client, String name, byte @Nullable [] data) {
         return Mono.from(Arguments.checked(() -> {
             if (client.sessionTimeout().isZero()) {
-                throw new IllegalArgumentException("a group member needs a session; this client has none");
+                throw new IllegalArgumentException(
+                        "a group member needs a session, but this client was built" + " withoutSession()");
             }
             ZnodePath member = path.child(name);
             if (name.isEmpty() || name.indexOf('/') >= 0) {

@@ -82,8 +82,8 @@ public final class Membership implements AutoCloseable {
     }
 
     /**
-     * Replaces the member's data, for later sessions too. Completes when the data is visible, or immediately if the
-     * client is between sessions.
+     * Replaces the member's data. The new data is also used when the member rejoins in a later session. Completes when
+     * the data is visible, or immediately if the client is between sessions.
      *
      * @param changed must not be modified afterwards
      */
@@ -111,7 +111,8 @@ public final class Membership implements AutoCloseable {
     }
 
     /**
-     * Leaves the group, and completes when the member is no longer visible. Idempotent; cancelling does not stop it.
+     * Leaves the group, and completes when the member is no longer visible. Idempotent; cancelling the returned
+     * {@code Mono} does not abort the removal.
      */
     public Mono<Void> leave() {
         return Mono.defer(() -> {
@@ -230,7 +231,7 @@ public final class Membership implements AutoCloseable {
                 .then(Mono.defer(() -> create(sessionClient, id)));
     }
 
-    /** Completes when the znode was deleted, or may have been. */
+    /** Completes when the member's znode is deleted, or when the watch may have missed its deletion. */
     private Mono<Void> awaitDeletion(FluxkeeperClient sessionClient, Zxid after) {
         return sessionClient
                 .watch(WatchSpec.znode(path.value()).only(EventType.DELETED).after(after))
@@ -262,7 +263,8 @@ public final class Membership implements AutoCloseable {
         return sessionClient
                 .raw()
                 .multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
-                .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
+                // The no-op check fails if the client's root (chroot) was deleted, which is harmless here.
+                .onErrorComplete(NoNodeException.class)
                 .then(sessionClient.raw().exists(path.value()))
                 .filter(stat -> stat.ephemeralOwner().equals(last))
                 .flatMap(ours -> sessionClient.raw().delete(path.value()))

@@ -46,7 +46,7 @@ public final class ServiceDirectory {
     /**
      * Sets the payload class for services that other programs read with Curator. Curator expects one payload class, and
      * a single instance with a different payload makes {@code queryForInstances} fail for the whole service. The
-     * returned object therefore registers only instances that have that class or no payload.
+     * returned directory therefore registers an instance only if its payload is null or of the given class.
      *
      * @param name the class passed to {@code ServiceDiscoveryBuilder.builder(…)}, such as {@code com.example.Details}
      */
@@ -87,8 +87,8 @@ public final class ServiceDirectory {
         }
         JsonNode written = payload.path(CLASS);
         if (!payload.isObject() || !written.isMissingNode() && !written.asText().equals(payloadClass)) {
-            throw new IllegalArgumentException("the payload of " + instance.id() + " must be an object of "
-                    + payloadClass + ", or null, not " + payload);
+            throw new IllegalArgumentException("the payload of " + instance.id() + " must be null or an instance of "
+                    + payloadClass + ", not " + payload);
         }
         ObjectNode ofClass = JSON.createObjectNode().put(CLASS, payloadClass);
         ofClass.setAll((ObjectNode) payload);

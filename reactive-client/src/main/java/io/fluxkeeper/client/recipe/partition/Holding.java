@@ -57,9 +57,9 @@ public final class Holding {
     }
 
     /**
-     * Releases the partition. Call this method after {@link PartitionEvent.Lost}, once the work has stopped. If it is
-     * called before that event, the worker keeps the partition for now, and a later reassignment proceeds without
-     * waiting. {@link Partitions#work} calls this method automatically.
+     * Releases the partition. Call this method after {@link PartitionEvent.Lost}, once the work has stopped. An earlier
+     * call leaves the partition assigned to this worker, but lets a later reassignment proceed without waiting.
+     * {@link Partitions#work} calls this method automatically.
      */
     public void release() {
         if (released.compareAndSet(false, true)) {

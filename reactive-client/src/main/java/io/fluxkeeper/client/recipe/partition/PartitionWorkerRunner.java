@@ -33,7 +33,7 @@ final class PartitionWorkerRunner {
     private final FluxkeeperClient client;
     private final ZnodePath directory;
 
-    /** Recreates the directory if it has been deleted. */
+    /** Recreates the parent of the worker znodes if it has been deleted. */
     private final Function<FluxkeeperClient, Mono<Void>> createDirectory;
 
     private final int partitions;
@@ -114,7 +114,7 @@ final class PartitionWorkerRunner {
                 .then(Mono.fromRunnable(() -> executor.execute(() -> setLeaseValid(true))))
                 .then(Mono.defer(leaseTimer::awaitExpiry))
                 .then(Mono.fromRunnable(() -> {
-                    // Stop the work on this thread, because a blocked subscriber could delay the executor.
+                    // Stop the work directly rather than through the executor, which a blocked subscriber could delay.
                     holdings.values().forEach(Holding::end);
                     executor.execute(() -> setLeaseValid(false));
                 }))
@@ -204,7 +204,8 @@ final class PartitionWorkerRunner {
     }
 
     private void gain(int partition, Registration active) {
-        LeaseTimer leaseTimer = Objects.requireNonNull(currentLeaseTimer, "a registration has a lease");
+        LeaseTimer leaseTimer =
+                Objects.requireNonNull(currentLeaseTimer, "a registered worker must have a lease timer");
         // After a process pause, the lease may have run out although its timer has not fired yet.
         if (leaseTimer.left().isZero()) {
             laterGain.dispose();

@@ -45,8 +45,8 @@ public final class Partitions {
     private static final int PARTITIONS_MAX = 100_000;
 
     /**
-     * Sizes the buffer of gained partitions that wait for their work to start, as a multiple of the partition count. If
-     * the buffer overflows, the stream returned by {@link #work} fails.
+     * Newly assigned partitions wait in a buffer until their work starts. The buffer's capacity is the partition count
+     * times this number. If the buffer overflows, the stream returned by {@link #work} fails.
      */
     private static final int WAITING_ROUNDS_MAX = 10;
 
@@ -83,8 +83,8 @@ public final class Partitions {
      * time to finish, and the partition moves only once the work has ended. If the work completes earlier, the
      * partition stays with this worker, idle. If the work fails, the returned stream fails with the same error.
      *
-     * <p>A lasting client continues in its next session. If the path is deleted, it is recreated with its contents.
-     * Cancelling releases all partitions.
+     * <p>A lasting client continues in its next session. If this recipe's znodes are deleted, the workers recreate
+     * them. Cancelling releases all partitions.
      *
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
@@ -118,12 +118,13 @@ public final class Partitions {
 
     /**
      * Like {@link #work}, but emits gains and losses for callers that start and stop the work themselves. The caller
-     * must {@link Holding#release} each lost partition, which cannot be gained again until then. Cancelling the stream
-     * gives up all partitions, so the caller must stop all work first.
+     * must {@link Holding#release} each lost partition before that partition can be assigned again. Cancelling the
+     * stream gives up all partitions, so the caller must stop all work first.
      */
     public Flux<PartitionEvent> join(FluxkeeperClient client, Worker worker) {
         if (client.sessionTimeout().isZero()) {
-            return Flux.error(new IllegalArgumentException("a partition worker needs a session; this client has none"));
+            return Flux.error(new IllegalArgumentException(
+                    "a partition worker needs a session, but this client was" + " built withoutSession()"));
         }
 
         return RetryPolicy.acrossSessions(client, this, (session, id) -> prepare(session))
@@ -149,7 +150,7 @@ public final class Partitions {
                         .maxBackoff(CANDIDACY_RETRY_MAX)
                         .transientErrors(true)
                         .doBeforeRetry(again -> LOG.info(
-                                "a worker of {} rejoins the leader election after an error: {}",
+                                "a partition worker for {} is rejoining its leader election after an error: {}",
                                 path,
                                 String.valueOf(again.failure())))
                         .filter(failure -> !(failure instanceof ClientClosedException)))
@@ -169,7 +170,8 @@ public final class Partitions {
         try {
             return Stream.of(share(WorkerAssignment.of(child.data() == null ? new byte[0] : child.data(), count)));
         } catch (IOException | RuntimeException notOurs) {
-            return Stream.empty(); // the leader logs invalid entries
+            // Skip the invalid worker znode; the elected worker logs a warning about it.
+            return Stream.empty();
         }
     }
 

@@ -46,15 +46,15 @@ final class Registration {
 
     private final Disposable.Composite following = Disposables.composite();
 
-    /** The content of the worker's znode; null until it has been read, and once it is gone. */
+    /** The content of the worker's znode; null before the first read and after the znode is gone. */
     private @Nullable WorkerAssignment entry;
 
     /** The znode version that {@link #entry} corresponds to; -1 if unknown. */
     private int version = -1;
 
     /**
-     * Whether an event has reported the znode since the last resync began with {@code Reset}. If this is still false
-     * when the resync ends with {@code Exact}, the znode was deleted.
+     * Whether the worker's znode has appeared in the current resync (the events from {@code Reset} to {@code Exact}).
+     * If the znode has not appeared by the end of the resync, it was deleted.
      */
     private boolean shown;
 
@@ -170,7 +170,7 @@ final class Registration {
     }
 
     /**
-     * Publishes the worker's released partitions and its weight.
+     * Updates the worker's znode to report the worker's weight and which partitions it has released.
      *
      * @param inUse the partitions with work still running
      * @param weight 0 to drain the worker
@@ -199,7 +199,8 @@ final class Registration {
                         done -> executor.execute(() -> written(wanted, done.stat())),
                         failure -> following.add(Mono.delay(RETRY)
                                 .subscribe(later -> executor.execute(() -> {
-                                    writing = false; // version conflict with the leader, or timeout
+                                    // Retry: the write timed out or conflicted with the leader's write.
+                                    writing = false;
                                     write();
                                 })))));
     }
@@ -217,7 +218,10 @@ final class Registration {
         following.dispose();
     }
 
-    /** Deletes the znode after all earlier writes. If that fails, the znode is deleted when the session ends. */
+    /**
+     * Deletes the worker's znode after this client's earlier writes. If the delete fails, the ephemeral znode
+     * disappears when the session ends.
+     */
     void leave() {
         stop();
         session.raw()

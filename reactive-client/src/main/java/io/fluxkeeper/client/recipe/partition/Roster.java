@@ -60,14 +60,17 @@ final class Roster {
             put(shown, id, WorkerAssignment.of(data == null ? new byte[0] : data, partitions), stat.version());
         } catch (IOException | RuntimeException notOurs) {
             LOG.warn(
-                    "{} is not a worker of {}, or its data is invalid: {}",
+                    "ignoring the data of {}, which is not a valid worker registration for {}: {}",
                     event.path(),
                     directory,
                     notOurs.getMessage());
         }
     }
 
-    /** Records the leader's own write without waiting for the observation to report it. */
+    /**
+     * Records an assignment that this worker has just written as the leader, without waiting for the watch event that
+     * reports the write.
+     */
     synchronized void written(String id, WorkerAssignment entry, int version) {
         if (workers.containsKey(id)) {
             put(workers, id, entry, version);

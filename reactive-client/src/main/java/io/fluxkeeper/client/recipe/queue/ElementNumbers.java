@@ -15,12 +15,13 @@ import reactor.core.publisher.Mono;
 final class ElementNumbers {
     /**
      * The queue switches to long sequence numbers once the directory's {@code cversion} exceeds this value. The
-     * {@code cversion} counts deletes as well as creates, so it gets there before the sequence counter overflows.
+     * {@code cversion} counts deletes as well as creates, so it reaches this value before the sequence counter
+     * overflows.
      */
     private static final int CHILD_CHANGES_MAX = Integer.MAX_VALUE - (1 << 20);
     /**
-     * The prefix of a long sequence number. It sorts after all digits, so elements with long numbers follow those with
-     * 32-bit numbers.
+     * The prefix of a long (zxid-based) sequence number. The prefix sorts after all digits, so elements with long
+     * numbers follow elements with 32-bit numbers.
      */
     private static final String LONG_NUMBER = "z";
 

@@ -99,7 +99,7 @@ final class QueueConsumer {
 
     /**
      * Records a failed attempt, and completes once the element has been moved out of the ready queue. If the session
-     * expires first, the element stays there and the attempt is not counted.
+     * expires first, the element stays in the ready queue and the attempt is not counted.
      */
     private <R> Flux<R> failed(Claim claim, Throwable why) {
         return claim.failed(why, attempts)
@@ -193,14 +193,15 @@ final class QueueConsumer {
                 .doOnError(failure -> releaseClaim(name));
     }
 
-    /** Releases all claims, each once its work has stopped. */
+    /** Releases the claim on each element as soon as the work on that element has stopped. */
     void releaseAllClaims() {
         List.copyOf(claimed.keySet()).forEach(this::releaseClaim);
     }
 
     /**
-     * Deletes the claim after all earlier writes. If that fails, the claim is deleted when the session ends. A later
-     * session must not delete it, because the znode may belong to another consumer by then.
+     * Deletes the claim znode after this client's earlier writes. If the delete fails, the ephemeral claim disappears
+     * when its session ends. The delete must not be retried in a later session, because another consumer may have
+     * claimed the element by then.
      */
     private void releaseClaim(String name) {
         Owner owner = claimed.remove(name);

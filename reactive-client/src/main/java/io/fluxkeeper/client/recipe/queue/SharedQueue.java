@@ -94,7 +94,8 @@ public final class SharedQueue<T> {
      * Adds a value with a priority and a delay.
      *
      * @param priority 0 to 999, lowest first
-     * @param delay how long the element is withheld from consumers, by the producer's and the consumers' wall clocks
+     * @param delay how long the element is withheld from consumers; its accuracy depends on the wall clocks of the
+     *     producer and the consumers
      */
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
@@ -190,7 +191,8 @@ public final class SharedQueue<T> {
                     new IllegalArgumentException("queue consumer concurrency must be 1 or more, not " + concurrency));
         }
         if (client.sessionTimeout().isZero()) {
-            return Flux.error(new IllegalArgumentException("a queue consumer needs a session; this client has none"));
+            return Flux.error(new IllegalArgumentException(
+                    "a queue consumer needs a session, but this client was" + " built withoutSession()"));
         }
         return Flux.defer(() -> {
             QueueConsumer consumer = new QueueConsumer(client, layout, this::prepare, attempts);

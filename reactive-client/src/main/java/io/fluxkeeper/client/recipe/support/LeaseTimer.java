@@ -15,13 +15,13 @@ import reactor.core.publisher.Mono;
  * @param client the client, bound to the session
  */
 public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration margin) {
-    /** The default margin is the session timeout divided by this. */
+    /** The default safety margin is the session timeout divided by this number. */
     private static final int NOTICE_SHARE = 10;
 
     /**
-     * The margin may be at most the session timeout divided by this. A heartbeat renews the lease only every third of
-     * the timeout, so with a larger margin {@link #left} could reach zero while the next acknowledgement is still in
-     * transit.
+     * The maximum safety margin is the session timeout divided by this number. A heartbeat renews the lease only every
+     * third of the timeout, so with a larger margin {@link #left} could reach zero while the next acknowledgement is
+     * still in transit.
      */
     private static final int NOTICE_SHARE_MAX = 2;
 
@@ -47,7 +47,7 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
         return new LeaseTimer(client, session, notice);
     }
 
-    /** The remaining lease minus the margin; zero when work must stop. */
+    /** The remaining lease minus the safety margin; zero when work must stop. */
     public Duration left() {
         Duration left = client.leaseLeft().minus(margin);
         return left.isNegative() ? Duration.ZERO : left;

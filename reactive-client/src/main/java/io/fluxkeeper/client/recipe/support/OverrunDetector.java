@@ -65,7 +65,8 @@ public final class OverrunDetector {
             Throwable where = new IllegalStateException("stack trace of the blocked thread");
             where.setStackTrace(blocked.getStackTrace());
             LOG.error(
-                    "{} is no longer held, but its work is still running: it blocks thread {} and cannot be cancelled",
+                    "{} is no longer held, but the work that it protected is still running."
+                            + " That work blocks thread {} and cannot be cancelled",
                     description,
                     blocked.getName(),
                     where);

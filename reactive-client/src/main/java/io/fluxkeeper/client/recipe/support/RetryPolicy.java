@@ -47,7 +47,8 @@ public final class RetryPolicy {
         return failure instanceof RetryableException
                 || failure instanceof OutcomeUnknownException
                 || failure instanceof RefusedException refused
-                        && refused.code() != ErrorCode.NO_CHILDREN_FOR_EPHEMERALS; // the caller chose an unusable path
+                        // retrying cannot fix an ephemeral parent
+                        && refused.code() != ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
     }
 
     /**
@@ -91,8 +92,8 @@ public final class RetryPolicy {
                     .retryWhen(Retry.max(EXPIRIES_MAX - 1)
                             .filter(SessionExpiredException.class::isInstance)
                             .onRetryExhaustedThrow((spec, last) -> last.failure()))
-                    // No session will follow, because the client has terminated. Make an arbitrary call, which fails
-                    // with the reason for the termination.
+                    // The client has terminated and will open no new session. Any call now fails with the reason for
+                    // the termination, so make a call to obtain that error.
                     .switchIfEmpty(client.at("/").stat().then(Mono.empty()))
                     .flatMap(Mono::justOrEmpty);
         });

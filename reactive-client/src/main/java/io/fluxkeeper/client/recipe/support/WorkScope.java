@@ -28,8 +28,8 @@ public final class WorkScope {
     private final String description;
     private final LeaseTimer lease;
     /**
-     * The number of active holds, or {@link #STOPPED} once the work has stopped. The subscription to the work counts as
-     * one hold.
+     * The number of {@link #hold} calls that have not been released yet, or {@link #STOPPED} once the work has stopped.
+     * The subscription to the work counts as one hold.
      */
     private final AtomicInteger holds = new AtomicInteger();
 
@@ -38,7 +38,8 @@ public final class WorkScope {
     /** @param description names the lock, partition or claim in log messages */
     public WorkScope(String description, LeaseTimer leaseTimer) {
         this.description = description;
-        // Use the full lease, without the safety margin: the margin exists to give the work time to clean up.
+        // Use the full lease, without a safety margin. The work is cancelled when the margin begins, and may use the
+        // remaining time to clean up.
         this.lease = new LeaseTimer(leaseTimer.client(), leaseTimer.session(), Duration.ZERO);
     }
 
@@ -123,8 +124,8 @@ public final class WorkScope {
     }
 
     /**
-     * Subscribes to the work in this scope. If this recipe runs inside another recipe, also takes a hold on the outer
-     * recipe's scope until this scope has stopped.
+     * Subscribes to the work in this scope. If this recipe runs inside another recipe, also keeps the outer recipe from
+     * releasing its lock, partition or claim until this scope has stopped.
      */
     private <T> Flux<T> track(Flux<T> work) {
         return Flux.deferContextual(context -> {

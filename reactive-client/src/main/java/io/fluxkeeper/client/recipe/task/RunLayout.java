@@ -6,7 +6,10 @@ import io.fluxkeeper.core.znode.ZnodePath;
 record RunLayout(ZnodePath run) {
     static final String PLAN = "plan";
 
-    /** The znode that holds the {@link Plan}. It is written last, so a run without it is incomplete and ignored. */
+    /**
+     * The path of the znode that holds the {@link Plan}. Submitting a batch of tasks creates this znode last, so
+     * workers ignore a batch until the znode exists.
+     */
     String plan() {
         return run.child(PLAN).value();
     }

@@ -28,8 +28,8 @@ import reactor.core.publisher.Mono;
  */
 final class TaskPageRunner<I, R> {
     /**
-     * If a task has been started this many times without finishing, it probably crashes its workers, and it is marked
-     * as permanently failed.
+     * The maximum number of times that a task may be started without finishing. A task that reaches this limit probably
+     * crashes its workers, so it is marked as permanently failed.
      */
     private static final int STARTS_MAX = 20;
 
@@ -92,7 +92,8 @@ final class TaskPageRunner<I, R> {
     }
 
     private Mono<Void> runTasks() {
-        // This subscription needs no disposal: leaving() completes at the latest when the page is released.
+        // This subscription needs no disposal: leaving() completes at the latest when this worker releases its page of
+        // tasks.
         holding.leaving().subscribe(null, null, () -> leaving = true);
         return record(state, multi -> multi)
                 .then(Mono.defer(this::attempt).repeat(() -> current != null).then());

@@ -68,7 +68,7 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Returns the run at the path, which need not have been submitted yet.
+     * Returns a handle for the batch of tasks at the path. The batch need not have been submitted yet.
      *
      * @throws IllegalArgumentException if the path is invalid
      */
@@ -81,7 +81,10 @@ public final class Tasks<I, R> {
         return new Tasks<>(ZnodePath.of(path), input.getType(), result.getType(), ATTEMPTS);
     }
 
-    /** Returns a copy that submits runs with this maximum number of attempts per task; 3 by default. */
+    /**
+     * Returns a copy of this object with a different maximum number of attempts per task. The limit applies to the
+     * tasks that the copy submits. The default is 3.
+     */
     public Tasks<I, R> attempts(int most) {
         if (most < 1) {
             throw new IllegalArgumentException("the number of attempts per task must be 1 or more, not " + most);
@@ -90,7 +93,7 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Submits the run atomically. Fails with {@link NodeExistsException} if it was already submitted.
+     * Submits the tasks atomically. Fails with {@link NodeExistsException} if this batch was already submitted.
      *
      * @param tasks 1 to 100,000 inputs
      */
@@ -157,11 +160,15 @@ public final class Tasks<I, R> {
             Holding holding) {
         return Mono.defer(() -> TaskPageRunner.run(
                         client, layout, plan, inputCodec(client), resultCodec(client), work, holding))
-                .retryWhen(RetryPolicy.of("page " + holding.partition() + " of " + layout.run())) // rereads the page
+                // Each retry reads the state of this page of tasks again.
+                .retryWhen(RetryPolicy.of("page " + holding.partition() + " of " + layout.run()))
                 .onErrorComplete(LeaseLostException.class); // another worker takes over
     }
 
-    /** Streams the run's progress from submission until it finishes. A slow subscriber skips to the latest progress. */
+    /**
+     * Streams the progress of this batch of tasks, from its submission until it finishes. A slow subscriber skips to
+     * the latest progress.
+     */
     public Flux<Progress> progress(FluxkeeperClient client) {
         return whilePlanned(client, plan -> progress(client, plan)).takeUntil(Progress::isOver);
     }
@@ -187,15 +194,18 @@ public final class Tasks<I, R> {
                         .toList());
     }
 
-    /** Streams the assignment of pages to workers. Pages are roughly equal slices of the run's tasks. */
+    /**
+     * Streams which worker is assigned which tasks. Tasks are assigned in pages, which are roughly equal slices of the
+     * batch.
+     */
     public Flux<List<Share>> shares(FluxkeeperClient client) {
         return whilePlanned(
                 client, plan -> Partitions.of(layout.workers(), plan.pages()).shares(client));
     }
 
     /**
-     * Waits for the run to finish and emits the results in input order, skipping tasks without a result. Fails with
-     * {@link TaskFailedException} if a task failed permanently.
+     * Waits for this batch of tasks to finish and emits the results in input order, skipping tasks without a result.
+     * Fails with {@link TaskFailedException} if a task failed permanently.
      */
     public Flux<R> results(FluxkeeperClient client) {
         return whilePlanned(client, plan -> isOver(client, plan).thenReturn(plan))
@@ -222,8 +232,8 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Waits until the run is submitted, then calls {@code then} with the run's plan and subscribes to the result. If
-     * the run is deleted, cancels that subscription and waits for the next submission.
+     * Waits until this batch of tasks is submitted, then calls {@code then} with the batch's plan and subscribes to the
+     * result. If the batch is deleted, cancels that subscription and waits for the next submission.
      */
     private <T> Flux<T> whilePlanned(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
         return Children.of(client, layout.run())
@@ -235,7 +245,10 @@ public final class Tasks<I, R> {
                 .switchMap(plan -> plan.map(then).orElseGet(Flux::never));
     }
 
-    /** Deletes the run and all its znodes. Workers that are still running wait for the next run at this path. */
+    /**
+     * Deletes this batch of tasks and all its znodes. Workers that are still running wait for the next batch at this
+     * path.
+     */
     public Mono<Void> delete(FluxkeeperClient client) {
         return client.raw()
                 .delete(layout.plan())
@@ -249,8 +262,8 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Deletes the run's remaining znodes. Fails if another deletion or a departing worker changes them concurrently;
-     * the caller then retries.
+     * Deletes the remaining znodes of this batch of tasks. Fails if another deletion or a departing worker changes them
+     * concurrently; the caller then retries.
      */
     private Mono<Void> deleteRest(FluxkeeperClient client) {
         return client.observe(ObserveSpec.subtree(layout.run().value()))

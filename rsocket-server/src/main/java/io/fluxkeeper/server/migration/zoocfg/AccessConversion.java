@@ -34,7 +34,7 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
         if (source.flag("sessionRequireClientSASLAuth")) { // this key overrides both enforce.auth keys
             schemes = List.of("sasl");
         } else if (!enforced || schemes.contains("ip")) {
-            // Requiring ip restricts nobody, because every client has an ip identity.
+            // Requiring the "ip" scheme restricts nobody, because every client has an ip identity.
             return List.of();
         }
         if (!schemes.isEmpty() && Set.of("sasl", "x509").containsAll(schemes)) {

@@ -86,7 +86,7 @@ final class ConvertedConfig {
         refusals.add(subject + ": " + why);
     }
 
-    /** @throws IllegalArgumentException with all refusals, if there are any */
+    /** @throws IllegalArgumentException if any key could not be converted; the message lists all errors */
     List<String> lines() {
         if (!refusals.isEmpty()) {
             throw new IllegalArgumentException(String.join(". ", refusals));

@@ -21,7 +21,7 @@ final class EnsembleConversion {
     private final List<ServerLine> servers;
     private final @Nullable ServerLine own;
 
-    /** @param givenId null to look for the id in the data directory */
+    /** @param givenId the server id from {@code --id}, or null to look for the id in ZooKeeper's data directory */
     EnsembleConversion(SourceSettings source, ConvertedConfig target, @Nullable Integer givenId) throws IOException {
         this.source = source;
         this.target = target;
@@ -35,14 +35,14 @@ final class EnsembleConversion {
                 .findFirst()
                 .orElse(null);
         if (id != null && own == null && !servers.isEmpty()) {
-            target.refuse("server." + id, "there is no such line; pass this server's --id");
+            target.refuse("server." + id, "there is no such line; pass this server's id with --id");
         }
     }
 
     private static @Nullable Integer findId(SourceSettings source, List<ServerLine> servers) throws IOException {
         for (ServerLine server : servers) {
             if (servers.size() == 1 || ServerLine.isWildcard(server.quorum())) {
-                // A wildcard address identifies this server, because it is valid only in the server's own line.
+                // Only a server's own server.N line can have a wildcard address, so this line is ours.
                 return server.id();
             }
         }
@@ -86,8 +86,8 @@ final class EnsembleConversion {
         target.note(
                 "client",
                 "ZooKeeper had no equivalent of Fluxkeeper's native port, so this port listens only on this"
-                        + " machine. To use the command line and the console across peers, protect it like the"
-                        + " ZooKeeper ports and set its public address");
+                        + " machine. To use the command line and the console across peers, protect the native"
+                        + " port like the ZooKeeper ports and set its public address");
         if (!hasPeerPort()) {
             return;
         }

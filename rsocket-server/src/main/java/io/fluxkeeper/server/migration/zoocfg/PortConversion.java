@@ -16,7 +16,7 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
     private static final int METRICS_PORT = 7000;
     private static final int CONNECTIONS_PER_ADDRESS = 60;
 
-    /** @param ofServerLine the client address in this server's line, or null */
+    /** @param ofServerLine the client address in this server's {@code server.N} line, or null */
     void convert(@Nullable HostPort ofServerLine) {
         clientPorts(ofServerLine);
         words();
@@ -92,7 +92,7 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
             target.set(ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX, Math.min(bytes, FifoRequest.BYTES_MAX));
         }
         if (bytes > FifoRequest.BYTES_MAX) {
-            target.note("jute.maxbuffer", "reduced to the largest supported request");
+            target.note("jute.maxbuffer", "reduced to the largest supported request size");
         }
     }
 
@@ -120,14 +120,15 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
             // Leave the port off: even on loopback, local users without a certificate could read the metrics.
             target.note(
                     String.join(", ", certified),
-                    "admin is off, because its probes and /metrics never require a client certificate;"
-                            + " if that is acceptable, set it to " + address);
+                    "the admin port is off, because its probes and /metrics never require a client certificate;"
+                            + " if that is acceptable, set admin to " + address);
             return;
         }
         if (httpsOnly) {
             address = new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), address.port());
             target.note(
-                    "admin.forceHttps", "probes and /metrics never require TLS, so admin listens only on this machine");
+                    "admin.forceHttps",
+                    "probes and /metrics never require TLS, so the admin port listens only" + " on this machine");
         }
         target.set(ConfigKey.ADMIN, address);
         target.note(

@@ -21,7 +21,8 @@ final class RemainingKeys {
             new KeyRule(
                     "DigestAuthenticationProvider.digestAlg",
                     "SHA-?1?",
-                    "digest ACLs work only with SHA-1; replace them, and remove the key"),
+                    "digest ACLs work only with SHA-1; replace the ACLs that use another algorithm, and"
+                            + " remove the key"),
             new KeyRule(
                     "SASLAuthenticationProvider.superPassword", "", "move the password to user_super in the JAAS file"),
             new KeyRule(
@@ -51,7 +52,7 @@ final class RemainingKeys {
                     "not needed; the state is checkpointed every ten seconds"),
             explained(
                     "preAllocSize txnLogSizeLimitInKb jute.maxbuffer.extrasize",
-                    "not needed; the journal chooses the size"),
+                    "not needed; the journal manages its own file sizes"),
             explained(
                     "forceSync syncEnabled observer.syncEnabled", "not converted; every peer always syncs its journal"),
             explained(
@@ -98,7 +99,7 @@ final class RemainingKeys {
             explained(
                     "reconfigEnabled peerType version",
                     "not needed; run `fluxkeeper ensemble` to change the members, and set access.super to"
-                            + " reserve that for operators"),
+                            + " restrict that command to operators"),
             explained("multiAddress.*", "not supported; each peer uses its first address"),
             explained("sslQuorum portUnification quorumListenOnAllIPs", "not needed; a single peer has no peer port"),
             explained("quorum.auth.*", "not converted; peers authenticate each other with certificates (tls.peers)"),
@@ -115,7 +116,7 @@ final class RemainingKeys {
             explained(
                     "ssl.*Store.* ssl.*rotocol* ssl.ciphersuites ssl.clientAuth ssl.*crl ssl.*ocsp"
                             + " ssl.*context.supplier.class",
-                    "not needed; no client or peer port of this server uses it"),
+                    "not needed; no client or peer port of this server uses this key"),
             explained("allowSaslFailedClients", "not converted; a client that fails SASL is always disconnected"),
             explained("jaasLoginRenew", "not needed; a peer never logs in to the KDC"),
             explained(
@@ -129,7 +130,7 @@ final class RemainingKeys {
                     "not needed; only operators can take a backup, and a restore is offline"),
             explained(
                     "admin.portUnification admin.idleTimeout admin.commandURL",
-                    "not converted; the admin port follows tls.clients, and serves /commands"),
+                    "not converted; the admin port uses the tls.clients setting, and serves /commands"),
             explained("metricsProvider.*", "not needed; the admin port serves Prometheus metrics at /metrics"),
             explained(
                     "messageTracker.* traceFile log.* root.logger jmx.*",

@@ -28,7 +28,7 @@ record ServerLine(
         String id = name.substring(name.indexOf('.') + 1);
         if (!ConvertedConfig.accepts(ConfigKey.ID, id)) {
             throw new IllegalArgumentException(
-                    name + ": ids must be 1 to 255; renumber the servers in a copy of the file, and pass --id");
+                    name + ": ids must be 1 to 255; renumber the servers in a copy of zoo.cfg, and pass --id");
         }
         String clients = line.group("clients");
         return new ServerLine(

@@ -142,7 +142,7 @@ final class SourceSettings {
         return values.keySet().stream().filter(name -> !handled.contains(name)).toList();
     }
 
-    /** Returns null if the key is absent or empty. */
+    /** Returns the key's value, or null if the key is absent or empty. */
     @Nullable String text(String name) {
         if (unexpanded.contains(name)) {
             throw new IllegalArgumentException(name + " is set with a shell variable; pass its value as -D"

@@ -5,7 +5,10 @@ import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Converts the TLS settings. Clients and peers keep separate stores, so that a client's CA cannot certify a peer. */
+/**
+ * Converts the TLS settings. Clients and peers keep separate key and trust stores, so that a client's CA cannot certify
+ * a peer.
+ */
 record TlsConversion(SourceSettings source, ConvertedConfig target) {
     void convertClients() {
         boolean unified = source.flag("client.portUnification");
@@ -46,7 +49,7 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
         if (sasl && !certified) {
             target.refuse(
                     "quorum.auth.serverRequireSasl",
-                    "peers authenticate only with certificates; in a copy of the file, set"
+                    "peers authenticate only with certificates; in a copy of zoo.cfg, set"
                             + " sslQuorum=true, portUnification=false, ssl.quorum.clientAuth=need and the ssl.quorum stores");
         }
         if (!tls && !unified) {
@@ -61,7 +64,8 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
                 "each peer's certificate must list that peer's host (from the ensemble key) as a subject"
                         + " alternative name"
                         + (sasl
-                                ? ". It replaces the SASL credential: anyone who can get such a certificate can join"
+                                ? ". The certificate replaces the SASL credential: anyone who can get such a"
+                                        + " certificate can join"
                                 : ""));
     }
 

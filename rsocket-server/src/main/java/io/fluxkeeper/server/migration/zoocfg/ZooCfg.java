@@ -27,7 +27,7 @@ public final class ZooCfg {
     @Option(
             names = "--id",
             paramLabel = "ID",
-            description = "With a zoo.cfg: the server's id; default from its myid file.")
+            description = "With a zoo.cfg: the server's id. Default: the id in its myid file.")
     private @Nullable Integer id;
 
     /**

@@ -67,7 +67,7 @@ final class JaasSection {
             throw configError(file + " is not a valid JAAS file" + line(malformed));
         }
         if (entries == null) {
-            throw configError(file + " has no section " + NAME + ", the section that ZooKeeper servers use");
+            throw configError(file + " has no section " + NAME + "; add one, as for a ZooKeeper server");
         }
         return entries;
     }
@@ -90,7 +90,7 @@ final class JaasSection {
                 : KeyTab.getInstance(principal, new File(withoutPrefix(file.toString())));
         if (keys.getKeys(principal).length == 0) {
             throw configError((file == null ? "the default keytab" : "the keytab " + file) + " has no key for "
-                    + principal + ", or this peer cannot read it");
+                    + principal + ", or this peer cannot read the keytab");
         }
         KerberosNames names = new KerberosNames(
                 defaultRealm(principal), settings.removeHostFromPrincipal(), settings.removeRealmFromPrincipal());

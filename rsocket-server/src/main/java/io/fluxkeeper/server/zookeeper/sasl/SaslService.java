@@ -30,6 +30,6 @@ public final class SaslService {
     }
 
     void execute(InetAddress client, int tokenBytes, Runnable work, Runnable rejected) {
-        executor.execute(client, "", tokenBytes, work, rejected); // no user name: the token is not parsed yet
+        executor.execute(client, "", tokenBytes, work, rejected); // the user name is unknown until parsing
     }
 }

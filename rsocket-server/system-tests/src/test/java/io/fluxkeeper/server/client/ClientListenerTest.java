@@ -184,7 +184,7 @@ class ClientListenerTest {
                 client,
                 withMetadata(0xfe, 0, 0, 1, 0),
                 ErrorCode.MALFORMED,
-                "the metadata names no route: its first tag is empty");
+                "the metadata names no route: the first routing tag is empty");
         assertRefused(
                 client,
                 request("znode.get", "{\"pth\":1,\"path\":\"/a\"}"),

@@ -229,7 +229,7 @@ class HostileClientTest {
         ask(first, "znode.sync", "{}");
         ask(second, "znode.sync", "{}");
         assertThatThrownBy(() -> ask(server.connect(), "znode.sync", "{}"))
-                .hasMessage("this address has reached its limit of 2 connections to this peer");
+                .hasMessage("the client's IP address has reached its limit of 2 connections to this peer");
         first.dispose();
         await().until(() -> gauge("connections") == 1);
         assertThat(ask(server.connect(), "znode.sync", "{}")).contains("zxid");

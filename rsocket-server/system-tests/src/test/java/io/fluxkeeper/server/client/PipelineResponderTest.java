@@ -130,7 +130,7 @@ class PipelineResponderTest {
         assertThat(answers).extracting(Answer::number).containsExactly(1, 2, 3, 4, 5, 6);
         assertThat(answers).extracting(Answer::code).containsExactly(0x30c, 0x30d, 0x30d, 0x30d, 0x30d, 0);
         assertThat(answers.get(2).json()).contains("watch is a request-stream, not a request-response");
-        assertThat(answers.get(3).json()).contains("its first tag is empty");
+        assertThat(answers.get(3).json()).contains("the first routing tag is empty");
         assertThat(answers.get(4).json()).contains("pipeline is a request-channel");
         assertThat(server.mailbox.told(ReplicaInput.Requested.class)).hasSize(1);
     }
@@ -296,7 +296,7 @@ class PipelineResponderTest {
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
         assertThat(refused.message())
                 .isEqualTo(
-                        "a request-channel has no flow control for responses: its initial request n must be 2147483647,"
+                        "a request-channel must request unlimited responses: its initial request n must be 2147483647,"
                                 + " not 4");
     }
 

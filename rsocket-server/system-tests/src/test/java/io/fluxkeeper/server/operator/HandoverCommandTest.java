@@ -106,6 +106,6 @@ class HandoverCommandTest {
         String follower =
                 ensemble.addresses().get(otherThan(leader, gone).value() - 1).toString();
         assertThat(new CommandLines(follower).run("handover").err())
-                .isEqualTo("fluxkeeper: peer " + leader + " is the leader; add it to --connect\n");
+                .isEqualTo("fluxkeeper: peer " + leader + " is the leader; add its address to --connect\n");
     }
 }

@@ -187,7 +187,8 @@ class ElectionsTest {
         end.set(true);
         logger.detachAppender(lines);
         assertThat(lines.list.get(0).getFormattedMessage())
-                .startsWith("the lock on /blocked is no longer held, but its work is still running: it blocks thread ");
+                .startsWith(
+                        "the lock on /blocked is no longer held, but the work that it protected is still running. That work blocks thread ");
         assertThat(List.of(lines.list.get(0).getThrowableProxy().getStackTraceElementProxyArray()))
                 .anyMatch(
                         frame -> frame.getStackTraceElement().getClassName().startsWith(ElectionsTest.class.getName()));

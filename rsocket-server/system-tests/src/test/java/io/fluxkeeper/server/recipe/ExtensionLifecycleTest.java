@@ -172,7 +172,7 @@ class ExtensionLifecycleTest {
             fluxkeeper.killLeader();
             assertThatThrownBy(fluxkeeper::client)
                     .hasMessage(
-                            "2 of 3 peers are killed, and without a majority no client can connect: call restartKilled() first");
+                            "2 of 3 peers have been killed, so the ensemble has no quorum; call restartKilled() first");
         }
     }
 }

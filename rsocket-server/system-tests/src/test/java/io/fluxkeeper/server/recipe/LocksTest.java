@@ -257,7 +257,8 @@ class LocksTest {
         assertThatThrownBy(
                         () -> Locks.of(closed).acquire(LockSpec.exclusive("/a")).block(SOON))
                 .hasMessage("the client is closed");
-        assertThatThrownBy(() -> Locks.of(sessionless)).hasMessage("a lock needs a session; this client has none");
+        assertThatThrownBy(() -> Locks.of(sessionless))
+                .hasMessage("a lock needs a session, but this client was built withoutSession()");
         sessionless.close().block(SOON);
     }
 }

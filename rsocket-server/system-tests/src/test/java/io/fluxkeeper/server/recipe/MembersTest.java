@@ -159,7 +159,7 @@ class MembersTest {
         assertThatThrownBy(() -> services.register(new ServiceInstance("web", "wrong", "h", 80, null, text, true))
                         .block(SOON))
                 .hasMessageEndingWith(
-                        "the payload of wrong must be an object of " + Details.class.getName() + ", or null, not [1]");
+                        "the payload of wrong must be null or an instance of " + Details.class.getName() + ", not [1]");
     }
 
     @Test

@@ -143,7 +143,7 @@ class PartitionsTest {
                 .connect()
                 .block(SOON);
         assertThatThrownBy(() -> same.join(sessionless, Worker.named("c")).blockLast(SOON))
-                .hasMessage("a partition worker needs a session; this client has none");
+                .hasMessage("a partition worker needs a session, but this client was built withoutSession()");
         sessionless.close().block(SOON);
     }
 }

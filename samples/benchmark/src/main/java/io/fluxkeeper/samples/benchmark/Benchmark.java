@@ -82,7 +82,8 @@ public final class Benchmark {
                 Runtime.getRuntime().availableProcessors(),
                 System.getProperty("java.version"));
         if (options.warmupSeconds < WARM_SECONDS_MIN) {
-            out.printf("Warm-up below %d s: these figures include JIT compilation.%n", WARM_SECONDS_MIN);
+            out.printf(
+                    "The warm-up is shorter than %d s, so these figures include JIT compilation.%n", WARM_SECONDS_MIN);
         }
         if (options.workload == Workload.ECHO) {
             ofEcho();

@@ -70,7 +70,7 @@ final class ComparisonTable {
     }
 
     static String floor(List<LatencyFloor> floors) {
-        return "Floor of one write: "
+        return "Minimum possible write latency: "
                 + withSpread(floors.stream().map(LatencyFloor::writeMillis).toList()) + " ms, for one fsync of "
                 + median("%.3f", floors, LatencyFloor::fsyncMillis) + " ms and two round trips of "
                 + median("%.3f", floors, LatencyFloor::roundTripMillis)

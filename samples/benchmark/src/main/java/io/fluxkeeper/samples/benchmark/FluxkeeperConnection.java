@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
  * A connection that uses Fluxkeeper's native client. This class must also work with the client jars of earlier
  * releases.
  */
-@SuppressWarnings("deprecation") // the methods that replace the deprecated ones do not exist in earlier releases
+@SuppressWarnings("deprecation") // earlier releases have only the deprecated methods
 final class FluxkeeperConnection implements LoadConnection {
     private final FluxkeeperClient client;
 
@@ -22,7 +22,7 @@ final class FluxkeeperConnection implements LoadConnection {
     FluxkeeperConnection(String address, @Nullable Path ca) {
         FluxkeeperClientBuilder builder =
                 FluxkeeperClient.builder().addresses(address).sessionTimeout(SESSION_TIMEOUT);
-        if (ca != null) { // call tls() only when needed: the first release's client does not have it
+        if (ca != null) { // the client of Fluxkeeper's first release has no tls() method
             builder.tls(ca);
         }
         client = Objects.requireNonNull(builder.connect().block(SETUP_TIME));

@@ -87,7 +87,9 @@ final class Herd implements AutoCloseable {
         return all;
     }
 
-    /** Marks the server as lost and resets the measurement. Call this before killing the server. */
+    /**
+     * Records which server is about to be killed, and resets the response times and the count of connection attempts.
+     */
     synchronized void leave(int server) {
         served.clear();
         tries = 0;

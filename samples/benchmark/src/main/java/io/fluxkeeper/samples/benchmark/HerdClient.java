@@ -61,7 +61,10 @@ final class HerdClient {
         channel.connect(server);
     }
 
-    /** Closes the socket, and returns true if the client has not tried to reconnect since its last response. */
+    /**
+     * Closes the socket after a connection failure. Returns true if this is the first failure since the client last
+     * received a response.
+     */
     boolean disconnected() throws IOException {
         if (channel != null) {
             channel.close();

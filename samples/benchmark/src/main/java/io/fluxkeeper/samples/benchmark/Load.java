@@ -14,9 +14,9 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /**
- * A closed-loop load generator: each slot sends its next request when the previous response arrives. Each connection
- * has one recorder, since all its responses arrive on one event loop. Any failed request aborts the run, because errors
- * would distort the results.
+ * A closed-loop load generator: each {@code Slot} sends its next request when the previous response arrives. Each
+ * connection has one latency recorder, since all its responses arrive on one event loop. Any failed request aborts the
+ * measurement, because errors would distort the results.
  */
 final class Load {
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -25,7 +25,7 @@ final class Load {
     private final List<Slot> slots = new ArrayList<>();
     private final List<SingleWriterRecorder> recorders = new ArrayList<>();
     private final AtomicInteger active = new AtomicInteger();
-    /** Completes when the current run ends. Replaced each time the load is started. */
+    /** Completes when the load has stopped. Replaced each time the load is started. */
     private volatile CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private volatile boolean running;
@@ -133,7 +133,7 @@ final class Load {
             subscription.request(Long.MAX_VALUE);
         }
 
-        /** Releases the reply if it is reference-counted, which only the echo server's payloads are. */
+        /** Releases the reply if it is reference-counted. Only the echo server's replies are. */
         @Override
         public void onNext(Object reply) {
             ReferenceCountUtil.release(reply);

@@ -32,7 +32,7 @@ final class Options {
             paramLabel = "NAME",
             description = "The workload: get, set, create (alternating creates and deletes),"
                     + " mixed (9 gets per set), single (one set at a time),"
-                    + " lock (hand-over between the connections), or echo (bare RSocket).")
+                    + " lock (all connections contend for one lock), or echo (bare RSocket).")
     Workload workload = Workload.GET;
 
     @Option(
@@ -59,10 +59,10 @@ final class Options {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "N",
-            description = "Seconds of load before measuring; JIT compilation skews results if too short. Default: 20")
+            description = "Warm-up time in seconds. Allow enough time for JIT compilation. Default: 20")
     int warmupSeconds = 20;
 
-    @Option(names = "--no-echo", description = "Skip the RSocket echo baseline; no ratio is printed.")
+    @Option(names = "--no-echo", description = "Skip the RSocket echo baseline and the comparison with it.")
     boolean noEcho;
 
     @Option(
@@ -95,9 +95,11 @@ final class Options {
             names = "--against",
             paramLabel = "WHAT",
             description = {
-                "Compare this build, in alternating rounds, with a comma-separated list of: zookeeper; etcd (from the"
-                        + " PATH); tls (this build with TLS for clients and peers); directories of other Fluxkeeper builds."
-                        + " Starts an ensemble for each."
+                "Compare this build with other services, in alternating rounds. WHAT is a comma-separated list."
+                        + " Each item is zookeeper, etcd (from the"
+                        + " PATH), tls (this build with TLS for clients and peers),"
+                        + " or the directory of another Fluxkeeper build."
+                        + " Starts an ensemble for each service."
             })
     @Nullable String against;
 

@@ -30,7 +30,7 @@ final class Plan {
             return List.of(options);
         }
         for (String name : options.given()) {
-            options.require(!WORKLOAD_OPTIONS.contains(name), "with --plan, %s must be in the plan's lines", name);
+            options.require(!WORKLOAD_OPTIONS.contains(name), "with --plan, %s must be set in the plan file", name);
         }
         List<Options> stages = new ArrayList<>();
         try {
@@ -52,7 +52,7 @@ final class Plan {
             for (String name : stage.given()) {
                 stage.require(WORKLOAD_OPTIONS.contains(name), "%s must be on the command line", name);
             }
-            stage.require(stage.workload != Workload.ECHO, "the echo workload cannot be compared");
+            stage.require(stage.workload != Workload.ECHO, "the echo workload cannot be used in a plan");
             stage.check();
             return stage;
         } catch (ParameterException invalid) {

@@ -117,7 +117,7 @@ public final class Reconnect {
                 out.printf(
                         Locale.ROOT,
                         "Killed the leader. Clients resumed their sessions and got a response:"
-                                + " half of them after %.2f s, 99 %% after"
+                                + " 50 %% after %.2f s, 99 %% after"
                                 + " %.2f s, all after %.2f s; %,d connection attempts%n",
                         seconds(back.get(back.size() / 2) - killNanos),
                         seconds(back.get(back.size() * 99 / 100) - killNanos),

@@ -24,7 +24,7 @@ import reactor.core.scheduler.Schedulers;
 final class ZooKeeperConnection implements LoadConnection {
     private static final int ANY_VERSION = -1;
 
-    /** The context object of each callback is the subscriber that waits for the response. */
+    /** Passes the result of a read to the waiting subscriber, which is the callback's context object. */
     private static final AsyncCallback.DataCallback GOT =
             (code, path, context, data, stat) -> answered(code, path, context);
 

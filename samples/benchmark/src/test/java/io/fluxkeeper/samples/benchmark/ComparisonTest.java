@@ -77,7 +77,7 @@ class ComparisonTest {
         assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan)))
                 .hasMessage("--plan: in '--workload set --launches 2': --launches must be on the command line");
         assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan, "--keys", "5")))
-                .hasMessage("with --plan, --keys must be in the plan's lines");
+                .hasMessage("with --plan, --keys must be set in the plan file");
     }
 
     @Test

@@ -59,7 +59,8 @@ public final class FlinkSample {
 
     private void runScenario() throws IOException, InterruptedException {
         story.say(
-                "JobManager %d leads, the other is its standby; %d TaskManagers run.", leader(), Cluster.TASK_MANAGERS);
+                "JobManager %d leads, and the other is on standby. %d TaskManagers are running.",
+                leader(), Cluster.TASK_MANAGERS);
         Path result = cluster.directory().resolve("result");
         cluster.submit(
                 Distribution.besideJarOf(FlinkSample.class, JOB_JAR),
@@ -94,7 +95,7 @@ public final class FlinkSample {
                 () -> rest.job().checkpoints() >= before + CHECKPOINTS);
         check(rest.job().restored() == 0, "the job was restarted unexpectedly");
         story.say(
-                "No session was lost, and the job was not interrupted: %d checkpoints.",
+                "No session was lost, and the job was not interrupted: it has completed %d checkpoints.",
                 rest.job().checkpoints());
     }
 

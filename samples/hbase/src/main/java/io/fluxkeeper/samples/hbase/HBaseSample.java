@@ -77,7 +77,7 @@ public final class HBaseSample {
         await("more rows are written", TIMEOUT, () -> feed.taken() >= before + WRITES_BETWEEN_KILLS);
         int written = feed.taken();
         int scanned = numbers.scan().size();
-        check(scanned >= written, "%d rows were written, and a scan sees only %d", written, scanned);
+        check(scanned >= written, "%d rows were written, but a scan returned only %d", written, scanned);
         story.say("%d rows written, %d scanned.", written, scanned);
     }
 
@@ -85,7 +85,7 @@ public final class HBaseSample {
     private void killLeader(NumberFeed feed) throws IOException, InterruptedException {
         Set<String> kept = peers.killLeader(Servers.ROOT, Servers.SESSION_TIMEOUT);
         awaitMore(feed);
-        story.say("No server has lost its session: %s are unchanged.", String.join(", ", kept));
+        story.say("No server has lost its session: the ephemeral znodes %s are unchanged.", String.join(", ", kept));
     }
 
     private void killRegionServer(NumberFeed feed) throws IOException, InterruptedException {
@@ -93,7 +93,7 @@ public final class HBaseSample {
         story.say("Killing the region server at port %d, which hosts hbase:meta, with SIGKILL ...", victim);
         servers.killRegionServer(victim);
         await(
-                "the other region server has all regions",
+                "the other region server hosts all regions",
                 TIMEOUT,
                 () -> !numbers.regionServers().contains(victim));
         story.say("The other region server has taken over all regions.");

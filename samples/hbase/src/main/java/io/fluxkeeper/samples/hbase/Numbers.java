@@ -101,7 +101,7 @@ final class Numbers implements AutoCloseable {
         return numbers;
     }
 
-    /** Returns one port per region of the table: the port of the server that hosts the region. */
+    /** For each region of the table, returns the port of the server that hosts it. */
     List<Integer> regionServers() throws IOException {
         return portsOf(NAME);
     }

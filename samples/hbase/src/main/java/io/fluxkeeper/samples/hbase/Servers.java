@@ -106,7 +106,7 @@ final class Servers implements AutoCloseable {
         return new JavaProgram(classPath, options, mainClass, List.of(args));
     }
 
-    /** The ports of the region servers. The sample identifies each region server by its port. */
+    /** The ports of the region servers, which also serve as their ids in this sample. */
     List<Integer> regionServers() {
         return new ArrayList<>(regionServers.keySet());
     }

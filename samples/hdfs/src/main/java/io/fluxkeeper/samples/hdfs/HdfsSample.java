@@ -55,7 +55,7 @@ public final class HdfsSample {
 
     private void runScenario() throws IOException, InterruptedException {
         await("a NameNode is active", TIMEOUT, () -> !active().isEmpty());
-        story.say("Two NameNodes, two fail-over controllers and a DataNode run; %s is active.", active());
+        story.say("Two NameNodes, two fail-over controllers and a DataNode are running; %s is active.", active());
         write("before");
         killLeader();
         write("between");
@@ -84,7 +84,7 @@ public final class HdfsSample {
         story.say("%s is active.", active());
     }
 
-    /** The NameNode named in the lock znode, or an empty string while the lock is free. */
+    /** Returns the active NameNode according to the lock znode, or an empty string while the lock is free. */
     private String active() {
         String holder = peers.subtree(LOCK).text(LOCK);
         return holder == null

@@ -98,11 +98,11 @@ public final class KafkaSample {
                 "expected an ephemeral znode for each broker and the controller, but found %s",
                 kept);
         awaitMore(numbers, readers);
-        story.say("No broker has lost its session: %s are unchanged.", String.join(", ", kept));
+        story.say("No broker has lost its session: the ephemeral znodes %s are unchanged.", String.join(", ", kept));
     }
 
     private void killController(Numbers numbers, Readers readers) throws Exception {
-        await("both brokers have all numbers", TIMEOUT, () -> inSync(Brokers.COUNT));
+        await("both brokers are in sync", TIMEOUT, () -> inSync(Brokers.COUNT));
         int controller = controller();
         story.say("Killing broker %d, Kafka's controller, with SIGKILL ...", controller);
         brokers.kill(controller);
@@ -139,6 +139,6 @@ public final class KafkaSample {
                         .toList())
                 .toList();
         check(found.equals(expected), "%d numbers were acknowledged, but the topic contains: %s", count, found);
-        story.say("Read again from the beginning: all %d numbers, each once and in order. Nothing was lost.", count);
+        story.say("Reread the topic and found all %d numbers, each once and in order. Nothing was lost.", count);
     }
 }

@@ -18,7 +18,7 @@ final class Ensemble implements AutoCloseable {
     /** The timeout for starting and stopping. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** The timeout for a change requested by a page. */
+    /** The timeout for a change that a user makes in the browser. */
     private static final Duration REQUEST_TIME = Duration.ofSeconds(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -94,7 +94,7 @@ final class Ensemble implements AutoCloseable {
         return new PeerId(peer);
     }
 
-    /** The status of the peers, polled once per second and shared by all pages. */
+    /** The status of the peers, polled once per second and shared by all browser pages. */
     Flux<List<State.Peer>> peers() {
         return Flux.interval(Duration.ZERO, POLL_INTERVAL)
                 .onBackpressureDrop()

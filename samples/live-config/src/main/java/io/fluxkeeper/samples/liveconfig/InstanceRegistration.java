@@ -10,7 +10,10 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 import reactor.core.publisher.Mono;
 
-/** Registers this instance as a member for the life of its session, and publishes its number of open pages. */
+/**
+ * Registers this application instance as a group member while its session lasts, and publishes how many browser pages
+ * are connected to it.
+ */
 @Component
 class InstanceRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(InstanceRegistration.class);
@@ -41,8 +44,8 @@ class InstanceRegistration {
     }
 
     /**
-     * Updates this member's data. A failure is ignored, because the next change in the page count publishes the data
-     * again.
+     * Updates this member's data. A failure is ignored, because the data is published again when a browser page next
+     * opens or closes.
      */
     private static Mono<Void> publish(Membership member, byte[] about) {
         return member.update(about).onErrorComplete();

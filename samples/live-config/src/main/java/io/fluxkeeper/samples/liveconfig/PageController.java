@@ -28,7 +28,8 @@ import org.springframework.web.server.ServerWebInputException;
 import reactor.core.publisher.Mono;
 
 /**
- * The HTTP endpoints of the page. All changes use PUT or DELETE, which browsers do not send cross-origin by default.
+ * The HTTP endpoints that the web page calls. All changes use PUT or DELETE, which browsers do not send cross-origin by
+ * default.
  */
 @RestController
 class PageController {

@@ -19,7 +19,7 @@ import reactor.netty.http.server.HttpServerResponse;
  * resumes.
  */
 final class Pages {
-    /** The limit on open pages. Further pages are rejected. */
+    /** The maximum number of open browser pages. Further event streams are rejected. */
     static final int PAGES_MAX = 500;
 
     /** An idle page is sent an empty event after this long, to detect a browser that has gone away. */
@@ -43,8 +43,9 @@ final class Pages {
     }
 
     /**
-     * Streams events until the browser disconnects or the application stops. Each event is written directly to Reactor
-     * Netty. If the stream were returned through Spring, Reactor Netty would prefetch up to 128 buffers.
+     * Streams events until the browser disconnects or the application stops. Events are written directly to Reactor
+     * Netty, one at a time. Returning the stream through Spring would make Reactor Netty prefetch up to 128 events for
+     * a slow browser.
      */
     Mono<Void> serve(HttpServerResponse browser) {
         return Mono.using(this::open, page -> page.follow(browser), page -> close());
@@ -54,7 +55,7 @@ final class Pages {
         if (open.incrementAndGet() > PAGES_MAX) {
             open.decrementAndGet();
             throw new ResponseStatusException(
-                    HttpStatus.SERVICE_UNAVAILABLE, "the limit of " + PAGES_MAX + " open pages is reached");
+                    HttpStatus.SERVICE_UNAVAILABLE, "the limit of " + PAGES_MAX + " open pages has been reached");
         }
         publishCount();
         return new Page();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param more the number of entries omitted from {@code entries}
  * @param applied the last valid configuration, or null if there has been none
  * @param failure why the stored configuration is not applied, or null if it is applied
- * @param connected whether a peer confirms the application's session
+ * @param connected whether the application is connected to a peer and has a live session
  */
 record State(
         List<Entry> entries,
@@ -50,7 +50,7 @@ record State(
         /**
          * Creates the entry for a znode.
          *
-         * @param data null if the znode has no data
+         * @param data the znode's data, or null if it has none
          */
         static Entry of(ZnodePath znode, Stat stat, byte @Nullable [] data) {
             String path = znode.value().substring(Settings.PATH.length() + 1);
@@ -90,7 +90,7 @@ record State(
     }
 
     /**
-     * Returns a copy with the result of applying the stored configuration.
+     * Returns a copy of this state that records the result of applying the stored configuration.
      *
      * @param good the new valid configuration, or null to keep the previous one
      * @param why the reason that the stored configuration is invalid, or null if it is valid

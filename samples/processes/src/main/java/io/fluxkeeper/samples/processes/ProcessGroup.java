@@ -14,7 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class ProcessGroup implements AutoCloseable {
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
-    /** A ready marker that never matches, since no output line contains a line break. */
+    /**
+     * The {@code readyMark} for a process that never signals readiness. It cannot match, because no output line
+     * contains a line break.
+     */
     private static final String NEVER_READY = "\n";
 
     private final Path directory;

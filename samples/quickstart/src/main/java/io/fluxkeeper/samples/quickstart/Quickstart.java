@@ -84,7 +84,7 @@ public final class Quickstart {
         ServerReply.Status leader = leader(writer);
         out.printf("Peers 1, 2 and 3 listen at %s.%n", String.join(", ", ensemble.addresses()));
         out.printf(
-                "Peer %s leads epoch %d; their data is in %s.%n%n",
+                "Peer %s leads epoch %d; the peers' data is in %s.%n%n",
                 leader.peer(), leader.epoch(), ensemble.directory());
 
         Zxid created = value(writer.at(PATH).create("rate=0")).stat().czxid();

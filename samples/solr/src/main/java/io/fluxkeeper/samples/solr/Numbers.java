@@ -38,7 +38,10 @@ final class Numbers {
         return search("digits:" + digit, 0).path("numFound").asInt();
     }
 
-    /** The distinct numbers in the collection. Duplicates would make this set smaller than {@link #found}. */
+    /**
+     * Returns the distinct numbers in the collection. If a number is stored twice, the set has fewer elements than
+     * {@link #found} reports.
+     */
     TreeSet<Integer> all(int atMost) throws IOException, InterruptedException {
         TreeSet<Integer> ids = new TreeSet<>();
         for (JsonNode document : search(ALL, atMost).path("docs")) {

@@ -87,7 +87,10 @@ public final class SolrSample {
                 "Solr's ZooKeeper status page is not %s: %s",
                 color,
                 status);
-        check(status.path("details").size() == Peers.COUNT, "Solr's ZooKeeper status page lists only %s", status);
+        check(
+                status.path("details").size() == Peers.COUNT,
+                "Solr's ZooKeeper status page does not list all peers: %s",
+                status);
         story.say("Solr's ZooKeeper status page is %s:", color);
         for (JsonNode server : status.path("details")) {
             story.detail(

@@ -12,7 +12,7 @@ public final class Distribution {
     /**
      * The directory with a system's jars, under {@code samples/distributions}.
      *
-     * @param sample a class of the sample, whose module is named after the system
+     * @param sample any class of the sample; the name of its module, such as {@code kafka}, selects the system
      * @throws IOException with build instructions if the jars are missing
      */
     public static Path jarsOf(Class<?> sample) throws IOException {

@@ -28,8 +28,8 @@ public final class Peers implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     /**
-     * The time allowed for a leader election. It delays session expiry, because the new leader restarts every session's
-     * timeout.
+     * The time allowed for a leader election. An election delays session expiry, because the new leader restarts every
+     * session's timeout.
      */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
 
@@ -61,7 +61,7 @@ public final class Peers implements AutoCloseable {
         return peers;
     }
 
-    /** The ZooKeeper connect string to configure in the system. */
+    /** The ZooKeeper connect string to give to Kafka, HBase or whichever system the sample runs. */
     public String connectString() {
         return String.join(",", ensemble.zooKeeperAddresses());
     }

@@ -13,7 +13,7 @@ public final class SiteFile {
     /**
      * Writes the settings to an XML configuration file.
      *
-     * @param settings the properties to write; names and values must not need XML escaping
+     * @param settings the properties to write; they are not escaped, so they must not contain XML special characters
      */
     public static void write(Path file, Map<String, Object> settings) throws IOException {
         Files.writeString(

@@ -29,8 +29,8 @@ final class CountingWorker {
     private CountingWorker() {}
 
     /**
-     * Returns the word-count tasks. A task's input is a file name, and its result is the file's word counts. All
-     * processes that use the same znode path share these tasks.
+     * Returns the word-count tasks. Each task takes a file name and produces that file's word counts. All processes
+     * that use the same znode path share these tasks.
      */
     static Tasks<String, Map<String, Long>> tasks() {
         return Tasks.of("/word-count", new TypeReference<>() {}, new TypeReference<>() {});

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Shows progress as one line per worker, with a mark for each piece of the corpus that the worker holds. On a terminal
- * the display is redrawn in place. To a file or a pipe, lines are appended only when something happens.
+ * Shows progress as one line per worker, with a symbol for each piece of the corpus that the worker holds. On a
+ * terminal, the display is redrawn in place. If output is redirected, lines are appended only when something happens.
  */
 final class ProgressDisplay {
     private static final int COLUMNS = 50;

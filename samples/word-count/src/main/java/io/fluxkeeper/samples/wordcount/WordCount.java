@@ -97,7 +97,7 @@ public final class WordCount {
             // Reported below.
         }
         throw new IllegalArgumentException(
-                "the only argument is an optional numeric seed, but got: " + String.join(" ", args));
+                "expected a numeric seed or no arguments, but got: " + String.join(" ", args));
     }
 
     private void run() throws IOException, InterruptedException {
