@@ -111,7 +111,7 @@ public final class EnsembleMembers {
                     + ". Supply the address as " + member.peer()
                     + "=HOST:PEERPORT:CLIENTPORT, or remove the member with " + member.peer() + "=none");
         }
-        if (isWithoutPeers(address)) {
+        if (isStandaloneAddress(address)) {
             throw new IllegalArgumentException(
                     "peer " + member.peer() + " runs standalone, without a peer port: restart it with --ensemble "
                             + member.peer() + "=HOST:PEERPORT:CLIENTPORT first");
@@ -120,7 +120,7 @@ public final class EnsembleMembers {
     }
 
     /** Whether the peer was started standalone and therefore has no peer port. */
-    private static boolean isWithoutPeers(String address) {
+    private static boolean isStandaloneAddress(String address) {
         return address.matches(".*:0:\\d+");
     }
 }

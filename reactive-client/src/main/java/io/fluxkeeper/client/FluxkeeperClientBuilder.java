@@ -378,7 +378,7 @@ public final class FluxkeeperClientBuilder {
                 options(), ClientLoop.next(timer), random == null ? SimulatedHost.newRandom() : random);
         FluxkeeperClient client = new FluxkeeperClient(started, root, codec);
         if (session && !root.isNone()) {
-            MissingZnodes.createAhead(client.withoutRoot(), root.top());
+            MissingZnodes.createBeforeFirstWrite(client.withoutRoot(), root.top());
         }
         if (closeOnExit && !SimulatedHost.isInUse()) {
             ShutdownHookCloser.add(client);

@@ -54,7 +54,7 @@ final class MissingZnodes {
      * Queues the creation of a znode and its parents on a client that is not connected yet, so that these creates run
      * before the application's first write. If they time out, queues them again.
      */
-    static void createAhead(FluxkeeperClient client, ZnodePath znode) {
+    static void createBeforeFirstWrite(FluxkeeperClient client, ZnodePath znode) {
         Mono.just(znode)
                 .expand(path -> Mono.justOrEmpty(path.parent()))
                 .filter(path -> !path.isRoot())

@@ -139,11 +139,11 @@ public final class ZnodeCache implements AutoCloseable {
             lastReloaded = null;
         } else if (event instanceof TreeEvent.Present present) {
             Stat stat = present.stat();
-            sweepUpTo(present.path());
+            removeSkippedZnodes(present.path());
             put(present.path(), stat == null ? null : new Cached(present.path(), stat, present.data()));
             lastReloaded = present.path();
         } else {
-            sweepUpTo(null);
+            removeSkippedZnodes(null);
             reloading = false;
             zxid = event.zxid();
             ready.tryEmitValue(this);
@@ -156,7 +156,7 @@ public final class ZnodeCache implements AutoCloseable {
      *
      * @param end exclusive upper bound; null for none
      */
-    private void sweepUpTo(@Nullable ZnodePath end) {
+    private void removeSkippedZnodes(@Nullable ZnodePath end) {
         SortedMap<ZnodePath, Cached> rest = lastReloaded == null ? znodes : znodes.tailMap(lastReloaded, false);
         SortedMap<ZnodePath, Cached> gone = end == null ? rest : rest.headMap(end);
         for (ZnodePath path : gone.keySet()) {

@@ -159,7 +159,7 @@ public final class Main {
             if (overridden != null) {
                 DataOverride.check(config, overridden);
             }
-            return run(config, flags.isBare());
+            return run(config, flags.hasNoFlags());
         } catch (ParameterException invalid) {
             return printError(oneLine(invalid) + " (--help lists all flags)", WRONG_CONFIGURATION);
         } catch (ConfigException invalid) {

@@ -129,7 +129,7 @@ final class TreeBudget {
             Operation operation = part.operation();
             if (operation instanceof Operation.Create create && create.mode().isEphemeral() && part.znodes() <= 1) {
                 ephemeral = true;
-            } else if (isAdministration(operation) || (inSession && createsDirectory(operation))) {
+            } else if (isAdministration(operation) || (inSession && createsEphemeralOrEmptyParent(operation))) {
                 persistentBytes += part.bytes();
             } else {
                 return Decision.FULL;
@@ -165,7 +165,7 @@ final class TreeBudget {
     /**
      * Whether the operation creates a znode that a lock or election may need: an ephemeral znode, or an empty parent.
      */
-    private static boolean createsDirectory(Operation operation) {
+    private static boolean createsEphemeralOrEmptyParent(Operation operation) {
         return operation instanceof Operation.Create create
                 && (create.mode().isEphemeral()
                         || (!create.mode().isSequential() && (create.data() == null || create.data().length == 0)));

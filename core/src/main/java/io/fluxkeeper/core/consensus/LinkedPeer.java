@@ -78,7 +78,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     protected LinkedPeer(Ensemble ensemble, Bootstrap bootstrap, RecoveredLog recovered, int recoveryTimeoutTicks) {
         this.ensemble = ensemble;
         this.bootstrap = bootstrap;
-        bootstrap.restoredWith(InitialState.of(recovered));
+        bootstrap.setRestoredBackup(InitialState.of(recovered));
         this.voterTracker = new VoterTracker(ensemble, recovered.memory());
         this.reportedConfig = recovered.memory().members();
         this.wasLearner = recovered.membership() == Membership.LEARNER;

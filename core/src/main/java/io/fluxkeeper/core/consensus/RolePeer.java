@@ -33,7 +33,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private Effect.@Nullable Status lastStatus;
 
     /**
-     * Creates a peer that has no role until {@link #beginAs} is called.
+     * Creates a peer that has no role until {@link #setInitialRole} is called.
      *
      * @param note the initial reason why this peer is not serving
      */
@@ -71,7 +71,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
      *
      * @param leadership the epoch or ballot in which a configuration was proposed
      */
-    protected abstract boolean precedesAnyLoss(long leadership);
+    protected abstract boolean rulesOutMissedRecovery(long leadership);
 
     /** Called when another peer has sent its voting configuration. */
     protected void onMembershipState(PeerId from) {}
@@ -88,14 +88,15 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     // ---- roles
 
     /** Sets the initial role, which is entered when the first input is handled. */
-    protected final void beginAs(R first) {
+    protected final void setInitialRole(R first) {
         role = first;
     }
 
     protected final R current() {
         R present = role;
         if (present == null) {
-            throw new IllegalStateException("the consensus role is not set: call beginAs() before handling any input");
+            throw new IllegalStateException(
+                    "the consensus role is not set: call setInitialRole() before handling any input");
         }
         return present;
     }
@@ -198,8 +199,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     @Override
     public final Lineage resolve(Lineage compared) {
-        boolean descends =
-                compared == Lineage.CONSISTENT && ContinuityCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss);
+        boolean descends = compared == Lineage.CONSISTENT
+                && ContinuityCheck.isUnbroken(peer, RolePeer.this::rulesOutMissedRecovery);
         return descends ? Lineage.GOES_ON : compared;
     }
 
@@ -293,7 +294,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     @Override
     public final void leaveLargeEntriesIn(BlobSource journal) {
-        log.retention().history().keepBlobsIn(journal);
+        log.retention().history().offloadBlobsTo(journal);
     }
 
     @Override

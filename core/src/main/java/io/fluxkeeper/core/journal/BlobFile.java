@@ -149,7 +149,7 @@ public final class BlobFile {
         name = to;
     }
 
-    synchronized void dropOldSuffix() throws IOException {
+    synchronized void migrateFileSuffix() throws IOException {
         if (name.endsWith(DataFileNames.OLD_SUFFIX)) {
             rename(DataFileNames.stemOf(name) + DataFileNames.SUFFIX);
         }

@@ -217,10 +217,10 @@ public final class BlobFiles implements Closeable {
      * Renames the existing files from {@code .log} to {@code .dat}, and uses {@code .dat} for future files. The renames
      * are durable after the next directory sync.
      */
-    void dropOldSuffix() throws IOException {
+    void migrateFileSuffix() throws IOException {
         suffix = DataFileNames.SUFFIX;
         for (BlobFile file : all) {
-            file.dropOldSuffix();
+            file.migrateFileSuffix();
         }
     }
 
@@ -231,7 +231,7 @@ public final class BlobFiles implements Closeable {
     void publish(BlobFile file) throws IOException {
         add(file);
         if (suffix.equals(DataFileNames.SUFFIX)) {
-            file.dropOldSuffix();
+            file.migrateFileSuffix();
         }
     }
 

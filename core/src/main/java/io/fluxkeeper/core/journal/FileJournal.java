@@ -128,7 +128,7 @@ public final class FileJournal implements Journal {
     private void renameFilesOnce() throws IOException {
         if (format >= SemanticsVersion.DATA_SUFFIX && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
             syncMarker.force();
-            blobs.dropOldSuffix();
+            blobs.migrateFileSuffix();
             files.syncDirectory();
         }
     }

@@ -70,7 +70,7 @@ final class Checkpointer {
         StateMachine state = context.state;
         StateMeta flushed = flushedMeta;
         boolean full = state.dirtyBytes() >= bounds.bytesMax();
-        if (areRowsDue() || full && (flushed == null || state.fullBlockBytes() < bounds.bytesMax() / 2)) {
+        if (shouldFlushRows() || full && (flushed == null || state.fullBlockBytes() < bounds.bytesMax() / 2)) {
             flushAll(effects);
         } else if (full && flushed != null) {
             effects.add(new ReplicaEffect.FlushRows(state.takeFullBlocks(flushed)));
@@ -78,7 +78,7 @@ final class Checkpointer {
     }
 
     /** Whether to flush all dirty rows now. Always true during shutdown. */
-    private boolean areRowsDue() {
+    private boolean shouldFlushRows() {
         int rows = context.state.dirtyRowCount();
         return context.tick >= (rows <= bounds.fewRows() ? fewDueTick : manyDueTick)
                 || context.shuttingDown

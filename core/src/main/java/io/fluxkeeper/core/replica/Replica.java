@@ -739,7 +739,7 @@ public final class Replica {
 
         @Override
         public void onSend(Effect.Send send) {
-            gate.send(send.to(), send.link(), send.message(), send.when(), values.awaitedBy(send.message()));
+            gate.send(send.to(), send.link(), send.message(), send.when(), values.blobReadAwaitedBy(send.message()));
         }
 
         @Override

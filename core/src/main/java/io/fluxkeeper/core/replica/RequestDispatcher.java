@@ -82,7 +82,7 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     public void onTreeWrite(Requested from, ClientRequest.TreeWrite request) {
         WriteStamp stamp = request.stamp();
         if (stamp == null) {
-            if (isOpen(from) && !rejectsAddresses(from, null, null, request.operations())) {
+            if (isOpen(from) && !rejectIfAddressConflict(from, null, null, request.operations())) {
                 writes.write(from, null, null, request.listsResults(), request.operations());
             }
             return;
@@ -90,7 +90,7 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         Attachment attachment = attachedOrReject(from.connection(), from.handle(), stamp.session());
         if (attachment != null
                 && !answerEarly(from.connection(), from.handle(), stamp)
-                && !rejectsAddresses(from, stamp, attachment, request.operations())) {
+                && !rejectIfAddressConflict(from, stamp, attachment, request.operations())) {
             writes.write(from, stamp, attachment, request.listsResults(), request.operations());
         }
     }
@@ -100,7 +100,7 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
      * write was rejected. If the client is not allowed to change the members, this check is skipped, so that the later
      * permission check rejects the write instead.
      */
-    private boolean rejectsAddresses(
+    private boolean rejectIfAddressConflict(
             Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
         String conflict = members.addressConflict(operations);
         if (conflict == null || !context.operators.allows(Action.CHANGE_MEMBERS, caller.identities())) {
@@ -275,7 +275,7 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         Attachment attachment = attachedOrMoved(caller, stamp.session());
         if (attachment != null
                 && !replyIfApplied(caller.handle(), stamp)
-                && !rejectsAddresses(caller, stamp, attachment, operations)) {
+                && !rejectIfAddressConflict(caller, stamp, attachment, operations)) {
             writes.write(caller, stamp, attachment, multi, operations);
         }
     }

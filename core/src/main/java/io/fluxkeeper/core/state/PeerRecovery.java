@@ -282,7 +282,7 @@ public final class PeerRecovery {
             Zxid committed = Zxid.max(journal.committed(), opened.meta().applied());
             Zxid applied = replay(opened, committed);
             if (!acceptLoss && journal.membership() == Membership.FOUNDED) {
-                deleteDamagedStates(opened, selection.replacesListed(opened));
+                deleteDamagedStates(opened, selection.replacesJournalStateFile(opened));
             }
             RecoveredLog log = new RecoveredLog(
                     journal.membership(),

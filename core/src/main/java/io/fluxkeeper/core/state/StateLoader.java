@@ -80,7 +80,7 @@ final class StateLoader implements StateMachine.Loader {
     public void accept(StateTable table, String key, byte[] value) {
         empty = false;
         if (table == StateTable.CHANGES && changes == null) {
-            beginChanges();
+            createChangeLog();
         }
         // A change log block is hashed later, per transaction. A blob is covered by the hash of the row that references
         // it.
@@ -196,7 +196,7 @@ final class StateLoader implements StateMachine.Loader {
     }
 
     /** Creates the change log, once all settings are loaded. */
-    private void beginChanges() {
+    private void createChangeLog() {
         if (firstError != null || unknown != null) {
             return;
         }

@@ -103,7 +103,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     /** Returns the row changes since the last call, in order. */
     List<StateChange> takeChanges() {
-        blockGrown();
+        recordGrowingBlock();
         List<StateChange> taken = changes;
         taken.addAll(0, takeFull()); // change log blocks go first: later changes may delete them
 
@@ -198,7 +198,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     public void blockGrew(ChangeBlock block, int from, long hash) {
         digest += hash;
         if (growing != block) {
-            blockGrown();
+            recordGrowingBlock();
             growing = block;
             growingIsNew = from == 0;
         }
@@ -208,7 +208,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
      * Records the row change for the growing block. The bytes are not copied: a block is append-only, so its first
      * {@code length} bytes are still the same when the store writes them later.
      */
-    private void blockGrown() {
+    private void recordGrowingBlock() {
         ChangeBlock block = growing;
         if (block == null) {
             return;

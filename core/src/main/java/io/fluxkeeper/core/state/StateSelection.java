@@ -86,7 +86,7 @@ final class StateSelection {
     }
 
     /** Whether the selected store differs from the state file that was recorded in the journal before this startup. */
-    boolean replacesListed(StateStore selected) {
+    boolean replacesJournalStateFile(StateStore selected) {
         return !selected.fileName().equals(listed);
     }
 

@@ -481,7 +481,7 @@ final class MvStateStore implements StateStore {
                 if (version == null || closed) {
                     throw new IllegalStateException("cannot read the checkpoint: its reader is already closed");
                 }
-                return new MvRows(table, version, null, table == StateTable.CHANGES ? pinned.lastKeyOfChanges() : null);
+                return new MvRows(table, version, null, table == StateTable.CHANGES ? pinned.lastChangeLogKey() : null);
             });
         }
 

@@ -19,7 +19,7 @@ public record StateMeta(Zxid applied, long chain, long digest) {
         return HexFormat.of().toHexDigits(applied.value() + 1);
     }
     /** The highest key that a change log block of this checkpoint can have. */
-    String lastKeyOfChanges() {
+    String lastChangeLogKey() {
         return HexFormat.of().toHexDigits(applied.value());
     }
 }

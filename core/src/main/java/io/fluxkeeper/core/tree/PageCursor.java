@@ -74,7 +74,7 @@ final class PageCursor {
      * Moves past the page's last record without searching. This is a shortcut for {@link #locate} when {@code sought}
      * is known to be above the page's last key.
      */
-    void pastEndOf(Page in, byte[] last, byte[] sought) {
+    void movePastEndOf(Page in, byte[] last, byte[] sought) {
         page = in;
         start = in.length;
         sharedWithPrevious = commonPrefix(last, 0, last.length, sought, 0);

@@ -115,7 +115,7 @@ final class Pages {
         Page page = pageOf(key);
         boolean exists = false;
         if (page.next == null && page.length > 0 && highest != null && Arrays.compareUnsigned(highest, key) < 0) {
-            at.pastEndOf(page, highest, key);
+            at.movePastEndOf(page, highest, key);
         } else {
             exists = at.locate(page, key);
         }

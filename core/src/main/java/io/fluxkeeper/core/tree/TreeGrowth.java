@@ -106,7 +106,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         boolean indexed = ephemeral || create.mode() == CreateMode.CONTAINER || create.ttl() != null;
         long bytes = ZnodeHeap.bytesWithoutData(path, create.acl(), indexed, ephemeral)
                 + dataBytes(path, create.data(), valuesInJournal)
-                + tree.growthByAcl(create.acl());
+                + tree.heapGrowthForAcl(create.acl());
         long excess = ZnodeHeap.excess(overhead);
         if (!ephemeral || create.has(CreateOption.PARENTS)) {
             perEphemeralChild = Math.max(perEphemeralChild, ZnodeHeap.perEphemeralChild(create.acl()));
@@ -156,7 +156,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         boolean ephemeral = entry != null && entry.znode.isEphemeral();
         long before = entry == null ? ZnodeHeap.overhead(set.target(), null, false, 0) : entry.overhead();
         long after = ZnodeHeap.overhead(set.target(), acl, ephemeral, children);
-        long bytes = Math.max(0, after - before) + tree.growthByAcl(acl);
+        long bytes = Math.max(0, after - before) + tree.heapGrowthForAcl(acl);
         return addPart(set, bytes, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
     }
 

@@ -169,7 +169,7 @@ public final class ZnodeTree {
     }
 
     /** Returns the extra heap needed to store this ACL; 0 if some znode already uses it. */
-    long growthByAcl(@Nullable List<Acl> acl) {
+    long heapGrowthForAcl(@Nullable List<Acl> acl) {
         return znodes.hasAcl(acl) ? 0 : SharedAcls.heapBytes(acl);
     }
 

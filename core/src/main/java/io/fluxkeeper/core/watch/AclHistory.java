@@ -119,11 +119,11 @@ final class AclHistory {
     void addLaterAcls(Change change, PathAcls into) {
         ChangePosition since = positionOf(change);
         if (completeFrom.compareTo(since) > 0) {
-            into.unknownAt(change.path().value().length());
+            into.markIncompleteAt(change.path().value().length());
         }
         byPath.forEachAlong(change.path().value(), (entry, pathLength) -> {
             if (entry.completeFrom.compareTo(since) > 0) {
-                into.unknownAt(pathLength);
+                into.markIncompleteAt(pathLength);
             }
             for (Use use : entry.uses) {
                 if (use.last.compareTo(since) > 0) {

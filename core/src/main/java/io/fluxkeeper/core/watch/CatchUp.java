@@ -211,7 +211,7 @@ final class CatchUp {
     }
 
     private boolean isAheadOfState() {
-        return subscription.stateNeeded().isAfter(applied);
+        return subscription.requiredZxid().isAfter(applied);
     }
 
     /**
@@ -226,7 +226,7 @@ final class CatchUp {
         subscription.resetDue = false;
         subscription.started = true;
         subscription.sendingState = true;
-        setLastShown(null);
+        setLastSentPath(null);
         subscription.position = ChangePosition.after(applied, log.history());
         items.add(new WatchItem.Reset(applied));
         return true;
@@ -367,18 +367,19 @@ final class CatchUp {
                 return false;
             }
             subscription.sendingState = false;
-            setLastShown(null);
+            setLastSentPath(null);
             items.add(new WatchItem.Exact(applied, log.history()));
             return true;
         }
-        if (next.equals(top) && !subscription.interest.includesTop() || !subscription.aclFilter.allows(znode.acl())) {
-            setLastShown(next);
+        if (next.equals(top) && !subscription.interest.includesWatchedZnode()
+                || !subscription.aclFilter.allows(znode.acl())) {
+            setLastSentPath(next);
             return true;
         }
         if (!reserve(ItemSize.of(next.length(), subscription.withData ? znode.dataLength() : 0))) {
             return false;
         }
-        setLastShown(next);
+        setLastSentPath(next);
         byte[] data = subscription.withData ? tree.values().of(znode) : null;
         ZnodePath path = new ZnodePath(next);
         if (!subscription.dryRunFilter.allows(znode.acl())) {
@@ -411,7 +412,7 @@ final class CatchUp {
         return after.length() < top.length() ? null : tree.next(top, after, subscription.interest.lowestLevel());
     }
 
-    private void setLastShown(@Nullable String path) {
+    private void setLastSentPath(@Nullable String path) {
         subscription.shown = path;
         shownBytes = null;
     }

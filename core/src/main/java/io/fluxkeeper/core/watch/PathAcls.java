@@ -61,7 +61,7 @@ final class PathAcls {
         entries.add(new Entry(acl, pathLength));
     }
 
-    void unknownAt(int pathLength) {
+    void markIncompleteAt(int pathLength) {
         unknown = Math.max(unknown, pathLength);
     }
 

@@ -149,7 +149,7 @@ final class Subscription {
     }
 
     /** Returns the zxid that this peer must apply before the stream may send the current state to the client. */
-    Zxid stateNeeded() {
+    Zxid requiredZxid() {
         return Zxid.max(notBefore, position.zxid());
     }
 

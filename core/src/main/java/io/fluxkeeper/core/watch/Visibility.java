@@ -68,7 +68,7 @@ enum Visibility {
         if (change.type() == ChangeType.ACL_CHANGED && hasChildren(change) && interest.reachesBelow(path)) {
             return RESET;
         }
-        if (path.length() == top && !interest.includesTop() || denied == path.length() && own != DELETED) {
+        if (path.length() == top && !interest.includesWatchedZnode() || denied == path.length() && own != DELETED) {
             return HIDDEN;
         }
         return acls.isComplete(top) ? own : RESET;

@@ -63,7 +63,7 @@ record WatchFilter(
     }
 
     /** Whether the watched znode itself is in scope. False if only its children are watched. */
-    boolean includesTop() {
+    boolean includesWatchedZnode() {
         return scope != WatchScope.CHILDREN;
     }
 
@@ -104,7 +104,7 @@ record WatchFilter(
             }
         }
         if (length == prefix.length || length == 1) { // a path of one byte is the root
-            return includesTop();
+            return includesWatchedZnode();
         }
         if (bytes[at + prefix.length] != '/') {
             return false;

@@ -677,7 +677,7 @@ public final class Watches {
         ZnodePath tooLong = turn.tooLong();
         if (tooLong != null) {
             endTooLarge(tooLong, subscription);
-        } else if (chargeShown(subscription)) {
+        } else if (chargeLastSentPath(subscription)) {
             onTurnEnded(subscription, end);
         } else {
             remove(subscription);
@@ -692,7 +692,7 @@ public final class Watches {
      * Charges the watch memory budget for storing the path of the last znode that the subscription sent. That path may
      * be much longer than the watched path. Returns false if the budget is exhausted.
      */
-    private static boolean chargeShown(Subscription subscription) {
+    private static boolean chargeLastSentPath(Subscription subscription) {
         String shown = subscription.shown;
         long bytes = shown == null ? 0 : Math.max(0, WatchBudget.bytesOf(shown) - SHOWN_BYTES_FREE);
         long more = bytes - subscription.shownBytesCharged;
@@ -727,7 +727,7 @@ public final class Watches {
             subscription.live = true;
             interest.add(subscription);
         } else if (end == CatchUp.End.AHEAD_OF_STATE) {
-            Zxid awaited = subscription.stateNeeded();
+            Zxid awaited = subscription.requiredZxid();
             subscription.awaitedState = awaited;
             aheadOfState.computeIfAbsent(awaited, zxid -> new LinkedHashSet<>()).add(subscription);
         } else if (end == CatchUp.End.HISTORY_MISMATCH) {

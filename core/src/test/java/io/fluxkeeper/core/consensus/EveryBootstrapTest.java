@@ -95,7 +95,7 @@ class EveryBootstrapTest {
         private Bootstrap start(int peer, Membership membership, long ensembleId) {
             Bootstrap founding = new Bootstrap(
                     new Ensemble(IDS.get(peer), IDS), new TreeSet<>(IDS), membership, ensembleId, 9 + 2L * peer);
-            founding.restoredWith(membership == Membership.NONE ? directories.get(peer).backup : null);
+            founding.setRestoredBackup(membership == Membership.NONE ? directories.get(peer).backup : null);
             founding.start(this);
             return founding;
         }

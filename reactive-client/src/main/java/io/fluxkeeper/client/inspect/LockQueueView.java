@@ -64,7 +64,7 @@ public final class LockQueueView {
          * Whether both permits belong to the same acquisition. One acquisition creates all its permits in one
          * transaction and with the same data.
          */
-        boolean isTakenWith(LockZnode other) {
+        boolean isSameAcquisition(LockZnode other) {
             return stat.czxid().equals(other.stat.czxid()) && Arrays.equals(data, other.data);
         }
 
@@ -120,7 +120,7 @@ public final class LockQueueView {
      * to notify the next waiter, so a version above 0 marks the whole acquisition as granted.
      */
     private static boolean isGranted(LockZnode nodeName, List<LockZnode> all) {
-        return all.stream().anyMatch(other -> other.isTakenWith(nodeName) && other.stat.version() > 0);
+        return all.stream().anyMatch(other -> other.isSameAcquisition(nodeName) && other.stat.version() > 0);
     }
 
     /**

@@ -484,7 +484,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
      * safely.
      */
     private boolean returnToPreferredPeer() {
-        if (link == null || peerPins.get() > 0 || session == null && writes.anySent()) {
+        if (link == null || peerPins.get() > 0 || session == null && writes.hasUnnumberedInFlight()) {
             return false;
         }
         addresses.startOver();

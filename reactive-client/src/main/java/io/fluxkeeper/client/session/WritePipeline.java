@@ -103,7 +103,7 @@ final class WritePipeline {
     }
 
     /** Whether any write without a cxid is in flight. */
-    boolean anySent() {
+    boolean hasUnnumberedInFlight() {
         return unnumbered.first() != null;
     }
 
@@ -115,7 +115,7 @@ final class WritePipeline {
 
     /** Whether no write is queued or in flight. */
     boolean isEmpty() {
-        return waiting.first() == null && numbered.isEmpty() && !anySent();
+        return waiting.first() == null && numbered.isEmpty() && !hasUnnumberedInFlight();
     }
 
     /**

@@ -106,7 +106,7 @@ public final class HealthState {
     }
 
     /** Sets the supplier that {@link #warning} calls. The supplier may be called on any thread. */
-    public void warnWith(Supplier<@Nullable String> source) {
+    public void setWarningSupplier(Supplier<@Nullable String> source) {
         warnings = source;
     }
 

@@ -142,7 +142,7 @@ final class OperatorAuthenticator {
         if (text == null || token == null || text.indexOf(':') < 0) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.UNAUTHORIZED, AUTH_REQUIRED));
         }
-        return refusalOfUser(caller(request, who), token);
+        return checkUserToken(caller(request, who), token);
     }
 
     static @Nullable String tokenIn(HttpServerRequest request) {
@@ -156,7 +156,7 @@ final class OperatorAuthenticator {
      * Checks a user's token, and returns the error response, or empty if the user is an operator. The account is read
      * linearizably, so a removed token stops working immediately.
      */
-    private Mono<AdminResponse> refusalOfUser(Caller caller, byte[] credentials) {
+    private Mono<AdminResponse> checkUserToken(Caller caller, byte[] credentials) {
         return Mono.create(sink -> front.users().authenticateToken(caller, credentials, why -> {
             if (why != null) {
                 boolean wrong = why.code() == ErrorCode.NO_AUTH;

@@ -104,7 +104,7 @@ final class ClientConnection implements RSocket, FrontConnection {
     public Flux<Payload> requestChannel(Publisher<Payload> payloads) {
         PipelineResponder pipeline =
                 new PipelineResponder(connection, reader, requests, streams, payloads, compositeMetadata);
-        connection.pipelineOpen(pipeline::flush);
+        connection.onPipelineOpened(pipeline::flush);
         return pipeline;
     }
 

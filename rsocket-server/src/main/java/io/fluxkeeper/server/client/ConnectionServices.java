@@ -127,8 +127,8 @@ final class ConnectionServices {
      *
      * @param flush sends the responses that the pipeline has buffered
      */
-    void pipelineOpen(Runnable flush) {
-        gate.channelOpen();
+    void onPipelineOpened(Runnable flush) {
+        gate.onChannelOpened();
         // One callback is enough, because FrameGate allows only one open pipeline per connection.
         flushPipeline = flush;
     }
@@ -159,7 +159,7 @@ final class ConnectionServices {
      * Closes the connection after a send failure. Otherwise the client would wait until its timeout, or miss a watch
      * event.
      */
-    void cannotSend(Throwable defect) {
+    void onSendFailure(Throwable defect) {
         LOG.error("could not send a response or watch event to a client; closing its connection", defect);
         close("a message to this client could not be sent; see this peer's log");
     }

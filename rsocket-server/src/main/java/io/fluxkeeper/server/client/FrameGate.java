@@ -221,7 +221,7 @@ final class FrameGate extends ForwardingConnection {
     }
 
     /** Called when RSocket has opened the request-channel that most recently passed this filter. */
-    void channelOpen() {
+    void onChannelOpened() {
         channel = admittedChannel;
     }
 

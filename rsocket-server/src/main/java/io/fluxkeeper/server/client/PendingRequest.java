@@ -192,7 +192,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
         try {
             sink.answered(number, answer);
         } catch (RuntimeException | LinkageError defect) {
-            processor.connection.cannotSend(defect);
+            processor.connection.onSendFailure(defect);
         }
     }
 

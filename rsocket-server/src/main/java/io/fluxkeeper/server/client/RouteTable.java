@@ -64,7 +64,7 @@ final class RouteTable {
      * @param composite whether the metadata is composite, as opposed to plain routing metadata
      */
     static RouteEntry find(ByteBuf metadata, boolean composite) throws MalformedRequestException {
-        return readTag(composite ? routingIn(metadata) : metadata);
+        return readTag(composite ? findRoutingEntry(metadata) : metadata);
     }
 
     /**
@@ -73,7 +73,7 @@ final class RouteTable {
      * @return whether the route is the compact pipeline
      */
     static boolean isCompactPipeline(ByteBuf metadata, boolean composite) throws MalformedRequestException {
-        ByteBuf tag = composite ? routingIn(metadata) : metadata;
+        ByteBuf tag = composite ? findRoutingEntry(metadata) : metadata;
         int at = tag.readerIndex() + 1;
         int length = tagLength(tag);
         if (equal(tag, at, length, COMPACT_PIPELINE)) {
@@ -87,7 +87,7 @@ final class RouteTable {
     }
 
     /** Returns the content of the routing entry in composite metadata. */
-    private static ByteBuf routingIn(ByteBuf metadata) throws MalformedRequestException {
+    private static ByteBuf findRoutingEntry(ByteBuf metadata) throws MalformedRequestException {
         int at = metadata.readerIndex();
         int end = metadata.writerIndex();
         while (at < end) {

@@ -174,7 +174,7 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
             try {
                 connection.sentItems.track(ItemSize.of(items), () -> send(items, bytes));
             } catch (RuntimeException | LinkageError defect) {
-                connection.cannotSend(defect);
+                connection.onSendFailure(defect);
             }
         });
     }

@@ -58,12 +58,12 @@ final class TxnLogEntry {
      * entry.
      */
     void requireTorn() throws DamagedFileException {
-        if (endsEarlier() || coversAnother()) {
+        if (checksumMatchesShorterBody() || containsIntactEntry()) {
             throw new DamagedFileException("the length field of a transaction is corrupt");
         }
     }
 
-    private boolean endsEarlier() {
+    private boolean checksumMatchesShorterBody() {
         Adler32 computed = new Adler32();
         for (byte next : bytes) {
             if (next == END && computed.getValue() == sum) {
@@ -74,7 +74,7 @@ final class TxnLogEntry {
         return false;
     }
 
-    private boolean coversAnother() {
+    private boolean containsIntactEntry() {
         ByteBuffer all = ByteBuffer.wrap(bytes);
         for (int at = 0; at + HEAD_BYTES < bytes.length; at++) {
             int size = all.getInt(at + Long.BYTES);

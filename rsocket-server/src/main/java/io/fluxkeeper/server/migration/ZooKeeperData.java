@@ -89,16 +89,16 @@ final class ZooKeeperData {
                     + logDir + ": pass the dataDir from zoo.cfg");
         }
         if (logs.isEmpty()) {
-            possibleLoss("there is no transaction log in " + logDir + ", so the latest writes would be missing");
+            reportPossibleLoss("there is no transaction log in " + logDir + ", so the latest writes would be missing");
         } else if (!Files.isSameFile(dataDir, logDir)
                 && newestZxid(files(dataDir, LOG), LOG) >= newestZxid(logs, LOG)) {
-            possibleLoss(dataDir + " has transaction logs too, and the logs in " + logDir + " are no newer");
+            reportPossibleLoss(dataDir + " has transaction logs too, and the logs in " + logDir + " are no newer");
         }
         // There may be no snapshot: ZooKeeper 3.4 writes its first one only after snapCount transactions.
         ZooKeeperTree tree = snapshot == null ? new ZooKeeperTree() : snapshot;
         replay(tree);
         if (snapshot == null && tree.loggedDigest == null && epochOf(zxidOf(logs.get(0), LOG)) > 1) {
-            possibleLoss("there is no intact snapshot in " + dataDir + ", and no log of the first epoch");
+            reportPossibleLoss("there is no intact snapshot in " + dataDir + ", and no log of the first epoch");
         }
         checkEpoch(epochOf(tree.last));
         return tree;
@@ -138,7 +138,7 @@ final class ZooKeeperData {
         }
         String problem = replay.finish(newestZxid(snapshots, SNAPSHOT));
         if (problem != null) {
-            possibleLoss(problem);
+            reportPossibleLoss(problem);
         }
     }
 
@@ -157,7 +157,7 @@ final class ZooKeeperData {
         }
     }
 
-    private void possibleLoss(String reason) throws IOException {
+    private void reportPossibleLoss(String reason) throws IOException {
         if (!acceptLoss) {
             throw new IOException(reason + ": pass the dataLogDir from zoo.cfg as --logs if one is set, copy the"
                     + " files again (snapshots first, then logs), or use another server's files; --accept-loss"

@@ -127,7 +127,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
      * Replication may send a single message that is larger than its whole flow-control window, and that message must
      * not close the link. The exemption is limited to twice the maximum message size.
      */
-    boolean holdsMoreThan(long bytesMax) {
+    boolean queueExceeds(long bytesMax) {
         if (outgoing.queuedBytes <= bytesMax) {
             return false;
         }

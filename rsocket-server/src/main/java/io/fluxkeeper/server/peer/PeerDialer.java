@@ -211,7 +211,7 @@ final class PeerDialer {
         String line = failureLog.messageFor(
                 refusal == null ? reason : refusal, answered || refusal != null, System.nanoTime());
         if (line != null && warnings.admit() != LogRateLimit.SUPPRESSED) {
-            String own = config.tls().ownProblem();
+            String own = config.tls().localCertificateProblem();
             log.warn("peer {}: {}{}", slot.peer(), line, own == null ? "" : "; on this peer, " + own);
         }
     }

@@ -314,9 +314,9 @@ final class PeerLink implements LiveConnection.Listener {
         long logBytes = log.queuedBytes();
         long liveBytes = live.queuedBytes();
         slot.metrics().queued(logBytes + liveBytes);
-        if (log.holdsMoreThan(shared.bounds.logQueueBytesMax())) {
+        if (log.queueExceeds(shared.bounds.logQueueBytesMax())) {
             close(logBytes + " bytes of log replication messages are queued; the peer is not reading them");
-        } else if (live.holdsMoreThan(shared.bounds.liveQueueBytesMax())) {
+        } else if (live.queueExceeds(shared.bounds.liveQueueBytesMax())) {
             close(liveBytes
                     + " bytes of control messages and forwarded requests are queued; the peer is not reading them");
         }

@@ -101,7 +101,7 @@ public final class Flags {
     boolean version;
 
     /** Whether there are no flags at all. */
-    public boolean isBare() {
+    public boolean hasNoFlags() {
         return id == null
                 && ensemble == null
                 && data == null

@@ -140,7 +140,7 @@ public final class RepairThread implements WorkerThread.Work {
     }
 
     private void check() throws IOException {
-        if ((++checks % FILE_CHECKS == 0 || filesWereMissing) && restartsForDeletedFiles()) {
+        if ((++checks % FILE_CHECKS == 0 || filesWereMissing) && restartIfFilesDeleted()) {
             return;
         }
         Membership membership = peer.membership();
@@ -162,7 +162,7 @@ public final class RepairThread implements WorkerThread.Work {
         if (stranded) {
             repair(linked.keySet(), others);
         } else {
-            restartIfCovered(linked.keySet(), others);
+            restartIfRepairable(linked.keySet(), others);
         }
     }
 
@@ -173,7 +173,7 @@ public final class RepairThread implements WorkerThread.Work {
      *
      * @return whether a restart was triggered
      */
-    private boolean restartsForDeletedFiles() throws IOException {
+    private boolean restartIfFilesDeleted() throws IOException {
         List<String> deleted = new ArrayList<>(FileJournal.missingMetadataFiles(directory.files()));
         if (directory.states().names().isEmpty()) {
             deleted.add("the state file");
@@ -257,7 +257,7 @@ public final class RepairThread implements WorkerThread.Work {
      * intact copies of the damaged rows. Waiting is safe, because the tree in memory is still intact. Restarting while
      * a voter is missing could leave the ensemble without a quorum.
      */
-    private void restartIfCovered(Set<PeerId> linked, List<RepairSource> others) throws IOException {
+    private void restartIfRepairable(Set<PeerId> linked, List<RepairSource> others) throws IOException {
         if (!areAllLinked(linked)) {
             return;
         }

@@ -239,7 +239,7 @@ public final class RunningPeer implements ReplicaListener {
         var unused = serving.thenRun(() -> warnAboutMemory(opened.stateSize()));
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
-        healthState.warnWith(opened.stateSize()::healthWarning);
+        healthState.setWarningSupplier(opened.stateSize()::healthWarning);
         healthState.running(loop::lastIterationNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
         closeLater(crash -> run(replicaThread::stopTicks));

@@ -57,7 +57,7 @@ public final class PeerTls implements AutoCloseable {
      * Returns why other peers would reject this peer's certificate, or null if no problem is known. The TLS alert from
      * a rejecting peer does not give the reason.
      */
-    public @Nullable String ownProblem() {
+    public @Nullable String localCertificateProblem() {
         return dialled == null ? null : dialled.current().problem();
     }
 

@@ -217,7 +217,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     @Override
     protected void channelRead0(ChannelHandlerContext context, Object message) {
         if (PortTls.isMissing(channel)) {
-            refusePlain(message);
+            rejectPlaintext(message);
             return;
         }
         if (message instanceof ByteBuf frame) {
@@ -250,7 +250,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      * Rejects a client that did not use TLS. The reason is sent only in reply to a four-letter word, because
      * ZooKeeper's connect response has no field for it.
      */
-    private void refusePlain(Object message) {
+    private void rejectPlaintext(Object message) {
         PortTls.logMissing(channel);
         if (message instanceof ByteBuf) {
             close("this port requires TLS");

@@ -141,7 +141,7 @@ public abstract class Follower {
     /**
      * Handles the follower's report that it is now a voter. Ignores the report unless this leader has promoted the follower with an Admit message.
      */
-    final void becomesVoter() {
+    final void onPromotionConfirmed() {
         voter |= admitSent;
     }
 }

@@ -212,7 +212,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     public final void onMembershipStatus(PeerId from) {
         F follower = followers.get(from);
         if (follower != null && peer.bootstrap.isVoter(from)) {
-            follower.becomesVoter();
+            follower.onPromotionConfirmed();
         }
     }
 

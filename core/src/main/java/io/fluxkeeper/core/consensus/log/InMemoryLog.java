@@ -178,8 +178,8 @@ public final class InMemoryLog {
      * From now on, drops large payloads from memory when their entries are packed, and keeps only references to the journal. The payloads are
      * needed only for messages to other peers, so a {@link BlobSource} can load them lazily.
      */
-    public void keepBlobsIn(BlobSource journal) {
-        packed.keepBlobsIn(journal, last());
+    public void offloadBlobsTo(BlobSource journal) {
+        packed.offloadBlobsTo(journal, last());
     }
 
     public long bytesAfter(Zxid position) {

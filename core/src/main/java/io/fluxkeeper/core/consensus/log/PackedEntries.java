@@ -43,7 +43,7 @@ final class PackedEntries {
     /** The cumulative size of all payloads that were packed as blob references. */
     private long blobBytes;
 
-    void keepBlobsIn(BlobSource source, Zxid after) {
+    void offloadBlobsTo(BlobSource source, Zxid after) {
         journal = source;
         keptAfter = after;
     }

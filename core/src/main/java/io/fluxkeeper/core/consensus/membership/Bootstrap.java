@@ -89,7 +89,7 @@ public final class Bootstrap {
     }
 
     /** Records the backup that this data directory was restored from, if any. Call before {@link #start}. */
-    public void restoredWith(@Nullable InitialState state) {
+    public void setRestoredBackup(@Nullable InitialState state) {
         restored = state;
     }
 

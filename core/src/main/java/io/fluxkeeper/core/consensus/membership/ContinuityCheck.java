@@ -18,7 +18,7 @@ public final class ContinuityCheck {
      * Returns true if there is no sign of an unsafe recovery or rollback at this peer or any connected peer.
      *
      * @param isSafe tests the epoch or ballot in which a configuration was proposed; see {@link
-     * RolePeer#precedesAnyLoss}
+     * RolePeer#rulesOutMissedRecovery}
      */
     public static boolean isUnbroken(LinkedPeer peer, LongPredicate isSafe) {
         // Return false if this peer is not a voter. It may have lost its vote when an unsafe recovery was overruled. In

@@ -74,7 +74,7 @@ final class Acceptor {
     }
 
     /** The next slot to accept under the current ballot. */
-    Zxid nextOfRun() {
+    Zxid nextSlotToAccept() {
         return AcceptedTail.next(peer.log.runEnd());
     }
 

@@ -62,8 +62,8 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         this.peer = peer;
         acceptor = new Acceptor(peer);
         learner = new Learner(peer);
-        peer.changeRolesBy(new Changes());
-        beginAs(new PaxosLooking(peer, peer.shortTimeout()));
+        peer.setRoleChangeHandler(new Changes());
+        setInitialRole(new PaxosLooking(peer, peer.shortTimeout()));
     }
 
     @Override
@@ -168,7 +168,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     }
 
     @Override
-    protected boolean precedesAnyLoss(long leadership) {
+    protected boolean rulesOutMissedRecovery(long leadership) {
         return new Ballot(leadership).round() < PaxosPeer.RECOVERY_ROUND_GAP
                 || leadership <= peer.log.lastAcceptedBallot();
     }

@@ -192,7 +192,7 @@ final class PaxosFollowing implements PaxosRole {
             return;
         }
         for (byte[] payload : accept.payloads()) {
-            if (!acceptor.accept(ballot, acceptor.nextOfRun(), payload)) {
+            if (!acceptor.accept(ballot, acceptor.nextSlotToAccept(), payload)) {
                 peer.startElection(
                         "leader " + leader + " uses ballot " + ballot + ", but this peer has promised a higher ballot");
                 return;

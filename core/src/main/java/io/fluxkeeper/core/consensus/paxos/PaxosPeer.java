@@ -71,7 +71,7 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     /** Sets the handler that switches roles. Call once, before the first role is entered. */
-    void changeRolesBy(RoleChange changes) {
+    void setRoleChangeHandler(RoleChange changes) {
         roleChange = changes;
     }
 

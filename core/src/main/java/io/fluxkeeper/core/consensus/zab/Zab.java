@@ -42,8 +42,8 @@ public final class Zab extends RolePeer<ZabRole> {
     private Zab(ZabPeer peer, String note) {
         super(peer, peer.timing.diskStallTicks(), note);
         this.peer = peer;
-        peer.changeRolesBy(new Changes());
-        beginAs(new FastLeaderElection(peer, null, false));
+        peer.setRoleChangeHandler(new Changes());
+        setInitialRole(new FastLeaderElection(peer, null, false));
     }
 
     @Override
@@ -68,7 +68,7 @@ public final class Zab extends RolePeer<ZabRole> {
     }
 
     @Override
-    protected boolean precedesAnyLoss(long leadership) {
+    protected boolean rulesOutMissedRecovery(long leadership) {
         return leadership < ZabPeer.RECOVERY_EPOCH_GAP || leadership <= peer.log.currentEpoch();
     }
 

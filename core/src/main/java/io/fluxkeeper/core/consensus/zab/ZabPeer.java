@@ -90,7 +90,7 @@ final class ZabPeer extends LinkedPeer {
     }
 
     /** Registers the callback that switches roles. Call once, before the first role is entered. */
-    void changeRolesBy(RoleChange changes) {
+    void setRoleChangeHandler(RoleChange changes) {
         roleChange = changes;
     }
 

@@ -145,7 +145,7 @@ public final class BlobLoader implements ReplicaProcessor {
      * Returns the sequence number of the blob read that must finish before this newly built message is sent; 0 if the
      * message need not wait.
      */
-    public long awaitedBy(PeerMessage message) {
+    public long blobReadAwaitedBy(PeerMessage message) {
         return message.lane() == PeerMessage.Lane.LOG ? forPeers.takeAwaited() : 0;
     }
 

@@ -115,7 +115,7 @@ final class AddressBook {
 
     /** Returns an error if the member list {@code next} has a wrong address for a running peer; otherwise null. */
     @Nullable String conflictWith(MemberList next, @Nullable MemberList present) {
-        for (Map.Entry<PeerId, String> running : misplacedIn(next).entrySet()) {
+        for (Map.Entry<PeerId, String> running : peersAtUnlistedAddresses(next).entrySet()) {
             PeerId peer = running.getKey();
             String wanted = next.addresses().get(peer);
             if (wanted != null
@@ -134,7 +134,7 @@ final class AddressBook {
     @Nullable String mismatchWarning(MemberList list) {
         StringJoiner facts = new StringJoiner(", ");
         StringJoiner arguments = new StringJoiner(" ");
-        misplacedIn(list).forEach((peer, address) -> {
+        peersAtUnlistedAddresses(list).forEach((peer, address) -> {
             facts.add("peer " + peer + " runs at " + address + " but is listed at "
                     + list.addresses().get(peer));
             if (!isWildcard(address)) {
@@ -156,7 +156,7 @@ final class AddressBook {
      * Finds the peers that run at an address other than their listed one, and returns their real addresses. Only this
      * peer and the connected peers are checked.
      */
-    private SortedMap<PeerId, String> misplacedIn(MemberList list) {
+    private SortedMap<PeerId, String> peersAtUnlistedAddresses(MemberList list) {
         SortedMap<PeerId, String> running = new TreeMap<>();
         announced.forEach((peer, announcement) -> running.put(peer, announcement.address()));
         String own = configured.get(self);

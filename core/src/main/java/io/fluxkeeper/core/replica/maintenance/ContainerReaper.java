@@ -53,7 +53,7 @@ public final class ContainerReaper implements ReplicaProcessor {
             scanPosition = SCAN_START;
         }
         if (scanPosition != null && sequencer.isOpen(context.state) && context.broadcast.hasDiskReserve()) {
-            scanPosition = deleteSome(scanPosition);
+            scanPosition = proposeDeletions(scanPosition);
         }
     }
 
@@ -62,7 +62,7 @@ public final class ContainerReaper implements ReplicaProcessor {
      *
      * @return the path after which to resume on the next tick; null when the scan is complete
      */
-    private @Nullable String deleteSome(String after) {
+    private @Nullable String proposeDeletions(String after) {
         String last = after;
         int left = DELETIONS_PER_TICK_MAX;
         for (String path : context.state.tree().emptiedContainers(after, DELETIONS_PER_TICK_MAX)) {

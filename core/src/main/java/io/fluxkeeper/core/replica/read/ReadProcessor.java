@@ -328,7 +328,7 @@ public final class ReadProcessor implements ReplicaProcessor {
         } else if (!mayWait(from.connection())) {
             tooBusy(from.handle());
         } else {
-            responseBudget.await(from.connection(), () -> answerLate(from, request));
+            responseBudget.await(from.connection(), () -> answerAfterBudgetWait(from, request));
         }
     }
 
@@ -336,7 +336,7 @@ public final class ReadProcessor implements ReplicaProcessor {
      * Answers a read that waited for the response budget. The state was already fresh enough for the read before the
      * wait, so freshness is not checked again.
      */
-    private void answerLate(Caller from, ReadRequest request) {
+    private void answerAfterBudgetWait(Caller from, ReadRequest request) {
         if (context.mayRead()) {
             answerNow(from, request);
         } else {

@@ -39,7 +39,7 @@ final class ScanThrottle {
 
     private boolean hasAbandonedScan(ServerReply reply) {
         if (reply instanceof ServerReply.Refused refused) {
-            return refused.code() == ErrorCode.REPLY_TOO_LARGE && !isAboutValue(refused);
+            return refused.code() == ErrorCode.REPLY_TOO_LARGE && !isLargeValueRejection(refused);
         } else if (reply instanceof ServerReply.AllRead all) {
             return all.replies().stream().anyMatch(this::hasAbandonedScan);
         }
@@ -54,7 +54,7 @@ final class ScanThrottle {
      * needs no scan, so it does not count against the connection's scan allowance. Counting it would also slow down the
      * client's follow-up reads, which fetch the data in parts.
      */
-    private boolean isAboutValue(ServerReply.Refused refused) {
+    private boolean isLargeValueRejection(ServerReply.Refused refused) {
         String path = refused.path();
         Znode znode = path == null ? null : context.state.tree().get(path);
         return znode != null && znode.numChildren() == 0;

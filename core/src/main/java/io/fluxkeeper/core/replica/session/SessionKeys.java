@@ -26,7 +26,7 @@ public final class SessionKeys {
      *
      * @param semanticsVersion a version that every peer supports
      */
-    public static byte[] toOpen(byte[] password, List<Identity> identities, int semanticsVersion) {
+    public static byte[] keyForOpen(byte[] password, List<Identity> identities, int semanticsVersion) {
         return owners(identities, semanticsVersion)
                 .findFirst()
                 .map(owner -> ofOwner(password, owner))
@@ -38,7 +38,7 @@ public final class SessionKeys {
      * know who owns the session, so there is one key for the password alone and one for each identity that could be the
      * owner.
      */
-    public static byte[] toAttach(byte[] password, List<Identity> identities, int semanticsVersion) {
+    public static byte[] keysForAttach(byte[] password, List<Identity> identities, int semanticsVersion) {
         ByteArrayOutputStream keys = new ByteArrayOutputStream();
         keys.writeBytes(ofPassword(password));
         owners(identities, semanticsVersion).forEach(owner -> keys.writeBytes(ofOwner(password, owner)));

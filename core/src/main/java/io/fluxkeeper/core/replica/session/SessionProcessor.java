@@ -96,7 +96,7 @@ public final class SessionProcessor implements ReplicaProcessor {
         long sequence = context.isLeading() ? ++lastSequence : 0;
         heartbeats.add(new Heartbeat(handle, session, sequence, context.tick));
         if (sequence != 0) {
-            countWhenConfirmed(sequence);
+            confirmLocalHeartbeat(sequence);
         }
     }
 
@@ -138,7 +138,7 @@ public final class SessionProcessor implements ReplicaProcessor {
     }
 
     /** On the leader: answers a local client's heartbeat once a quorum has confirmed the leadership. */
-    private void countWhenConfirmed(long sequence) {
+    private void confirmLocalHeartbeat(long sequence) {
         Zxid upTo = context.broadcast.lastLogged();
         reads.whenLeadershipConfirmed(() -> counted(sequence, upTo));
     }
@@ -182,7 +182,7 @@ public final class SessionProcessor implements ReplicaProcessor {
         if (!heartbeats.isEmpty()) {
             long sequence = ++lastSequence;
             stampHeartbeats();
-            countWhenConfirmed(sequence);
+            confirmLocalHeartbeat(sequence);
         }
     }
 

@@ -96,11 +96,11 @@ public final class WriteProcessor implements ReplicaProcessor {
                 reject(caller, null, 0, rejection);
                 return;
             }
-            byte[] key = SessionKeys.toOpen(freshPassword, caller.identities(), context.state.semanticsVersion());
+            byte[] key = SessionKeys.keyForOpen(freshPassword, caller.identities(), context.state.semanticsVersion());
             Transaction.Body body = new Transaction.OpenSession(request.timeoutMillis(), key);
             enqueue(caller, null, 0, true, body, freshPassword, (Verdict.Cost) verdict);
         } else {
-            byte[] keys = SessionKeys.toAttach(password, caller.identities(), versions.needed());
+            byte[] keys = SessionKeys.keysForAttach(password, caller.identities(), versions.needed());
             Transaction.Body body = new Transaction.AttachSession(session, keys);
             enqueue(caller, null, 0, true, body, password, Verdict.Cost.NONE);
         }

@@ -149,7 +149,7 @@ class InMemoryLogTest {
     @Test
     void largeEntriesInFlightDoNotDisplaceBlobReferences() {
         InMemoryLog blobs = new InMemoryLog(Zxid.ZERO, ChainHash.EMPTY, List.of());
-        blobs.keepBlobsIn(BlobSource.NONE);
+        blobs.offloadBlobsTo(BlobSource.NONE);
         for (int counter = 1; counter <= 120; counter++) {
             blobs.append(Zxid.of(1, counter), new byte[100_000]);
         }

@@ -45,10 +45,12 @@ class SessionKeysTest {
     @Test
     void earlierVersionsUseThePasswordOnlyKey() {
         int earlier = SemanticsVersion.USERS - 1;
-        byte[] plain = SessionKeys.toOpen(PASSWORD, List.of(), earlier);
+        byte[] plain = SessionKeys.keyForOpen(PASSWORD, List.of(), earlier);
 
-        assertThat(SessionKeys.toOpen(PASSWORD, List.of(CERTIFIED), earlier)).isEqualTo(plain);
-        assertThat(SessionKeys.toAttach(PASSWORD, List.of(CERTIFIED), earlier)).isEqualTo(plain);
+        assertThat(SessionKeys.keyForOpen(PASSWORD, List.of(CERTIFIED), earlier))
+                .isEqualTo(plain);
+        assertThat(SessionKeys.keysForAttach(PASSWORD, List.of(CERTIFIED), earlier))
+                .isEqualTo(plain);
     }
 
     @Test
@@ -71,8 +73,8 @@ class SessionKeysTest {
     }
 
     private static boolean takesOver(List<Identity> opener, List<Identity> other, byte[] password) {
-        byte[] key = SessionKeys.toOpen(PASSWORD, opener, SemanticsVersion.USERS);
-        byte[] keys = SessionKeys.toAttach(password, other, SemanticsVersion.USERS);
+        byte[] key = SessionKeys.keyForOpen(PASSWORD, opener, SemanticsVersion.USERS);
+        byte[] keys = SessionKeys.keysForAttach(password, other, SemanticsVersion.USERS);
         for (int from = 0; from < keys.length; from += key.length) {
             if (Arrays.equals(key, Arrays.copyOfRange(keys, from, from + key.length))) {
                 return true;

@@ -51,7 +51,7 @@ final class GrayMutants {
                             "gray: an old state is dropped without proof that the new one contains it",
                             "nothing is lost",
                             "consensus/RolePeer",
-                            "ContinuityCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss)",
+                            "ContinuityCheck.isUnbroken(peer, RolePeer.this::rulesOutMissedRecovery)",
                             "true")
                     .and(
                             "state/StateMachine",

@@ -188,7 +188,7 @@ final class BlockingClient implements AutoCloseable {
     }
 
     /** Returns a client for long-running commands. It opens a new session whenever its session expires. */
-    FluxkeeperClient forHolding() throws InterruptedException {
+    FluxkeeperClient forLongRunningCommand() throws InterruptedException {
         return connect(lasting);
     }
 

@@ -78,14 +78,15 @@ final class CompletionCommand implements Callable<Integer> {
         }
         Console console = Objects.requireNonNull(root).console();
         if (suggest) {
-            printEndings(new String(console.in().readNBytes(LINE_BYTES_MAX), StandardCharsets.UTF_8), console);
+            printCompletionSuffixes(
+                    new String(console.in().readNBytes(LINE_BYTES_MAX), StandardCharsets.UTF_8), console);
         } else {
             console.out().printlnVerbatim(SCRIPT);
         }
         return Cli.OK;
     }
 
-    private static void printEndings(String line, Console console) {
+    private static void printCompletionSuffixes(String line, Console console) {
         List<String> words;
         try {
             words = ShellWords.of(line + "|"); // the added character keeps an empty last word from being dropped

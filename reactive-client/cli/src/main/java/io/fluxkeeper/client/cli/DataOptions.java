@@ -73,7 +73,7 @@ class DataOptions {
                                             + " empty data"
                                     : "a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
         }
-        warnOfFile(typed, environment.console());
+        warnIfFileReference(typed, environment.console());
         return typed.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -82,7 +82,7 @@ class DataOptions {
      * NAME to be stored instead, because other tools and {@link ArgumentFiles} treat a leading at sign as a file
      * reference.
      */
-    private static void warnOfFile(String typed, Console console) {
+    private static void warnIfFileReference(String typed, Console console) {
         if (typed.startsWith(AT + AT)) {
             console.printError("'" + shortened(typed) + "' is stored as typed, including both @ signs");
         } else if (typed.startsWith(AT) && isFile(typed.substring(1))) {

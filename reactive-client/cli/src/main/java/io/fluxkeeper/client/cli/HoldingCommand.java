@@ -64,7 +64,7 @@ abstract class HoldingCommand extends ServiceCommand {
 
     @Override
     final int run(BlockingClient service) throws InterruptedException {
-        FluxkeeperClient client = service.forHolding();
+        FluxkeeperClient client = service.forLongRunningCommand();
         Duration notice = client.sessionTimeout().dividedBy(NOTICE_SHARE);
         LockSpec spec = name == null ? lock() : lock().heldBy(name);
         while (true) {
@@ -72,7 +72,7 @@ abstract class HoldingCommand extends ServiceCommand {
             if (lease == null) {
                 return Cli.REFUSED;
             }
-            Integer code = runUnder(lease, notice.dividedBy(GRACE_SHARE));
+            Integer code = runWithLease(lease, notice.dividedBy(GRACE_SHARE));
             if (code != null) {
                 return code;
             }
@@ -134,7 +134,7 @@ abstract class HoldingCommand extends ServiceCommand {
     }
 
     /** Runs the program and returns its exit code, or null if it was stopped because the lock was about to be lost. */
-    private @Nullable Integer runUnder(Lease lease, Duration grace) throws InterruptedException {
+    private @Nullable Integer runWithLease(Lease lease, Duration grace) throws InterruptedException {
         environment().console().out().flush();
         try (HeldProgram program = HeldProgram.start(command, lease, grace)) {
             return program.exitCode();

@@ -69,7 +69,7 @@ final class RecursiveDelete {
         if (deleteOnServer()) {
             return true;
         }
-        requireTop();
+        requireRootExists();
         for (int pass = 0; pass < PASSES_MAX; pass++) {
             boolean any = deleteOnce();
             if (topIsGone || !any) {
@@ -113,7 +113,7 @@ final class RecursiveDelete {
      * Throws if the subtree's root does not exist. The read is linearizable, which forces the connected peer to catch
      * up. Otherwise a lagging peer could list only part of the subtree in the pass that follows.
      */
-    private void requireTop() throws InterruptedException {
+    private void requireRootExists() throws InterruptedException {
         ServerReply.Existence found = service.await(client.raw().existence(top.value(), Freshness.linearizable()));
         if (found.stat() == null && deleted == 0) {
             throw new NoNodeException(

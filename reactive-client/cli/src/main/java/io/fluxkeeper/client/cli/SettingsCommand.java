@@ -55,9 +55,9 @@ final class SettingsCommand extends ServiceCommand {
             List<List<String>> rows = new ArrayList<>(List.of(HEADER));
             shown.forEach(setting -> rows.add(List.of(setting.name(), Long.toString(setting.value()), range(setting))));
             OutputFormat.table(rows).forEach(environment().console().out()::println);
-            String heldBack = changes.isEmpty() ? heldBack(settings.peers()) : null;
-            if (heldBack != null) {
-                environment().console().out().println(heldBack);
+            String describeVersionBlockers = changes.isEmpty() ? describeVersionBlockers(settings.peers()) : null;
+            if (describeVersionBlockers != null) {
+                environment().console().out().println(describeVersionBlockers);
             }
         }
         return Cli.OK;
@@ -95,7 +95,7 @@ final class SettingsCommand extends ServiceCommand {
     }
 
     /** Describes which peers prevent raising the semantics version; null if all peers support the same version. */
-    private static @Nullable String heldBack(List<ServerReply.PeerVersion> peers) {
+    private static @Nullable String describeVersionBlockers(List<ServerReply.PeerVersion> peers) {
         TreeSet<Integer> known = new TreeSet<>();
         List<String> each = new ArrayList<>();
         for (ServerReply.PeerVersion peer : peers) {

@@ -25,7 +25,7 @@ final class Der {
     }
 
     /** Converts a SEC 1 key ({@code BEGIN EC PRIVATE KEY}) to PKCS#8. The key must name its curve. */
-    static byte[] ofElliptic(byte[] key) {
+    static byte[] ecToPkcs8(byte[] key) {
         int at = contentAt(key, 0);
         while (at < key.length && (key[at] & 0xff) != PARAMETERS) {
             at = contentAt(key, at) + lengthAt(key, at);

@@ -64,7 +64,7 @@ final class Pem {
                     return key(file, Der.ofRsa(block.content));
                 }
                 case "EC PRIVATE KEY" -> {
-                    return key(file, ofElliptic(file, block.content));
+                    return key(file, ecToPkcs8(file, block.content));
                 }
                 case "ENCRYPTED PRIVATE KEY" -> {
                     return key(file, decrypt(file, block.content, password.read()));
@@ -96,9 +96,9 @@ final class Pem {
         }
     }
 
-    private static byte[] ofElliptic(Path file, byte[] content) {
+    private static byte[] ecToPkcs8(Path file, byte[] content) {
         try {
-            return Der.ofElliptic(content);
+            return Der.ecToPkcs8(content);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException damaged) {
             throw new TlsFileException(file, "has a private key that cannot be read: " + damaged.getMessage(), damaged);
         }

@@ -47,7 +47,7 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
         EmbeddedEnsemble ensemble =
                 EmbeddedEnsemble.start(peers).blockOptional(TIMEOUT).orElseThrow();
         try {
-            pointAt(ensemble, context.getEnvironment());
+            setConnectionProperties(ensemble, context.getEnvironment());
             ensemble.ready().then(prepare(context.getEnvironment())).block(TIMEOUT);
         } catch (RuntimeException failed) {
             ensemble.close().block(TIMEOUT);
@@ -58,7 +58,7 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
         beans.registerDisposableBean(NAME, () -> ensemble.close().block(TIMEOUT));
     }
 
-    private static void pointAt(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {
+    private static void setConnectionProperties(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {
         Map<String, Object> properties = Map.of(
                 "fluxkeeper.addresses",
                 StringUtils.collectionToCommaDelimitedString(ensemble.addresses()),

@@ -21,7 +21,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
         byte[] before = write(read(stored));
         for (boolean dropsAliases : List.of(false, true)) {
             byte[] merged = stored == null ? null : new UnknownFields(dropsAliases).merge(stored, before, plain);
-            if (merged != null && decodeAlike(merged, plain)) {
+            if (merged != null && decodeToSameValue(merged, plain)) {
                 return merged;
             }
         }
@@ -33,7 +33,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
      * them ({@code plain}). The values can differ if a preserved field is an alias of a declared field, because the
      * alias would override the update.
      */
-    private boolean decodeAlike(byte[] merged, byte[] plain) {
+    private boolean decodeToSameValue(byte[] merged, byte[] plain) {
         try {
             return Arrays.equals(write(read(merged)), write(read(plain)));
         } catch (InvalidSettingException conflicting) {

@@ -27,7 +27,7 @@ final class UnknownFields {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    /** The maximum number of array elements that {@link #storedForm} examines, because it runs on the event loop. */
+    /** The maximum number of array elements that {@link #findStoredElement} examines, because it runs on the event loop. */
     private static final int SEARCH_MAX = 1_000;
 
     private final boolean dropsAliases;
@@ -107,7 +107,7 @@ final class UnknownFields {
                 origin = i;
             }
             JsonNode known = origin == null ? after.get(i) : before.get(origin);
-            merged.add(origin == null ? known : merge(storedForm(stored, origin, known), known, after.get(i)));
+            merged.add(origin == null ? known : merge(findStoredElement(stored, origin, known), known, after.get(i)));
         }
         return merged;
     }
@@ -116,7 +116,7 @@ final class UnknownFields {
      * Finds the element of the stored array that corresponds to the decoded element {@code known}. The element may not
      * be at {@code index}, because decoding into a {@code Set} can reorder the array.
      */
-    private static JsonNode storedForm(JsonNode stored, int index, JsonNode known) {
+    private static JsonNode findStoredElement(JsonNode stored, int index, JsonNode known) {
         for (int i = 0; i < Math.min(stored.size(), SEARCH_MAX); i++) {
             JsonNode element = stored.get((index + i) % stored.size());
             if (known.properties().stream()

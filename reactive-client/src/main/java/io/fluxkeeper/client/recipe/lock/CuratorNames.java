@@ -42,7 +42,7 @@ final class CuratorNames {
      * The name fragment that makes Curator sort a node first. Empty for semaphore permits, because Curator's
      * {@code LeaderLatch} and {@code InterProcessReadWriteLock} do not use permits.
      */
-    static String sortingFirst(Kind kind) {
+    static String sortFirstMarkers(Kind kind) {
         return kind == Kind.PERMIT ? "" : "-" + LATCH + "-" + readOrWrite(kind);
     }
 

@@ -117,7 +117,7 @@ final class LockNodeCreator {
     private Mono<LockNodes> createInSameDirectories(List<Operation> creations) {
         Mono<LockNodes> unchecked = session.raw().multi(creations).map(done -> taken(done.results(), done.zxid()));
         Mono<LockNodes> restart = Mono.error(() -> new WaitQueue.LockNodeGoneException(spec.toString()));
-        List<Condition> same = temporaryDirectories();
+        List<Condition> same = sameDirectoryConditions();
         return same.isEmpty()
                 ? unchecked
                 : session.raw()
@@ -131,7 +131,7 @@ final class LockNodeCreator {
     }
 
     /** Returns one condition per temporary directory, which checks that the directory still has the same czxid. */
-    private List<Condition> temporaryDirectories() {
+    private List<Condition> sameDirectoryConditions() {
         List<Condition> temporary = new ArrayList<>();
         for (int i = 0; i < directories.size(); i++) {
             if (LockDirectories.isTemporary(directories.get(i))) {

@@ -39,7 +39,7 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
      * @param twins whether separate znodes represent this node to Curator; see {@link CuratorNames}
      */
     static String prefix(Zxid directory, Kind kind, boolean twins) {
-        return start(directory) + (twins ? "" : CuratorNames.sortingFirst(kind)) + kind.mark;
+        return start(directory) + (twins ? "" : CuratorNames.sortFirstMarkers(kind)) + kind.mark;
     }
 
     /**

@@ -114,13 +114,13 @@ final class WaitQueue {
     private Mono<WatchSpec> nextWatch() {
         Mono<WatchSpec> thorough = Mono.defer(this::scanQueue);
         Mono<WatchSpec> obstacle = namesInOrder && node.part().kind() == Kind.EXCLUSIVE
-                ? isFirstOfAll().flatMap(first -> first ? Mono.empty() : thorough)
+                ? isFirstChild().flatMap(first -> first ? Mono.empty() : thorough)
                 : thorough;
         return obstacle.onErrorMap(NoNodeException.class, gone -> new LockNodeGoneException(path));
     }
 
     /** Emits whether this node is the first child. This fast path reads only one name, however long the queue is. */
-    private Mono<Boolean> isFirstOfAll() {
+    private Mono<Boolean> isFirstChild() {
         return client.raw().children(path, null, 1).map(page -> {
             requireSameDirectory(page);
             seen = page.zxid();

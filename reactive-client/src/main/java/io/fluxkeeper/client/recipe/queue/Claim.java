@@ -73,7 +73,7 @@ record Claim(
      * moves the element to {@code failed}, the dead-letter directory.
      */
     Mono<Void> failed(Throwable why, int attemptsMax) {
-        String next = QueueLayout.afterFailure(name, created);
+        String next = QueueLayout.nameAfterFailure(name, created);
         int failures = QueueLayout.failures(next);
         return Mono.defer(() -> failures < attemptsMax ? scheduleRetry(next, pause(failures)) : deadLetter(next, why))
                 .onErrorComplete(NoNodeException.class) // already moved by an earlier attempt, or deleted manually

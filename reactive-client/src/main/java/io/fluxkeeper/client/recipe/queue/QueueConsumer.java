@@ -160,7 +160,7 @@ final class QueueConsumer {
      */
     private Mono<Void> makeReady(FluxkeeperClient session, String name) {
         String delayedPath = layout.delayed().child(name).value();
-        String before = QueueLayout.nameBefore(name);
+        String before = QueueLayout.readyNameForRetry(name);
         Mono<CreateSpec> ready = before == null
                 ? ElementNumbers.next(session, layout.readyPath(QueueLayout.priority(name)))
                 : Mono.just(CreateSpec.of(layout.ready().child(before).value()));

@@ -63,7 +63,7 @@ record QueueLayout(ZnodePath path) {
      *
      * @param created the element's czxid
      */
-    static String afterFailure(String name, Zxid created) {
+    static String nameAfterFailure(String name, Zxid created) {
         int failures = failures(name);
         String first = failures == 0
                 ? name + "-" + Long.toHexString(created.value())
@@ -81,7 +81,7 @@ record QueueLayout(ZnodePath path) {
      * Returns the name under which a retried element returns to the ready queue. Returns null for an element that was
      * added with a delay and has not failed, because it has no earlier position.
      */
-    static @Nullable String nameBefore(String laterName) {
+    static @Nullable String readyNameForRetry(String laterName) {
         return failures(laterName) == 0 ? null : laterName.substring(DUE_DIGITS + 1);
     }
 

@@ -143,7 +143,7 @@ public final class Tasks<I, R> {
      */
     public Mono<Void> work(
             FluxkeeperClient client, Worker worker, Function<? super Task<I>, ? extends Publisher<? extends R>> work) {
-        return whilePlanned(
+        return whileSubmitted(
                         client,
                         plan -> Partitions.of(layout.workers(), plan.pages())
                                 .work(client, worker, holding -> page(client, plan, work, holding))
@@ -170,7 +170,7 @@ public final class Tasks<I, R> {
      * the latest progress.
      */
     public Flux<Progress> progress(FluxkeeperClient client) {
-        return whilePlanned(client, plan -> progress(client, plan)).takeUntil(Progress::isOver);
+        return whileSubmitted(client, plan -> progress(client, plan)).takeUntil(Progress::isOver);
     }
 
     private Mono<Progress> isOver(FluxkeeperClient client, Plan plan) {
@@ -199,7 +199,7 @@ public final class Tasks<I, R> {
      * batch.
      */
     public Flux<List<Share>> shares(FluxkeeperClient client) {
-        return whilePlanned(
+        return whileSubmitted(
                 client, plan -> Partitions.of(layout.workers(), plan.pages()).shares(client));
     }
 
@@ -208,7 +208,7 @@ public final class Tasks<I, R> {
      * Fails with {@link TaskFailedException} if a task failed permanently.
      */
     public Flux<R> results(FluxkeeperClient client) {
-        return whilePlanned(client, plan -> isOver(client, plan).thenReturn(plan))
+        return whileSubmitted(client, plan -> isOver(client, plan).thenReturn(plan))
                 .next()
                 .flatMapMany(plan -> states(client)
                         .next()
@@ -235,7 +235,7 @@ public final class Tasks<I, R> {
      * Waits until this batch of tasks is submitted, then calls {@code then} with the batch's plan and subscribes to the
      * result. If the batch is deleted, cancels that subscription and waits for the next submission.
      */
-    private <T> Flux<T> whilePlanned(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
+    private <T> Flux<T> whileSubmitted(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
         return Children.of(client, layout.run())
                 .map(children -> children.stream()
                         .filter(child -> child.name().equals(RunLayout.PLAN) && child.data() != null)

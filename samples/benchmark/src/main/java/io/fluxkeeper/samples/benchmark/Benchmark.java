@@ -135,7 +135,7 @@ public final class Benchmark {
                 () -> ResourceUsage.cpuMicros(List.of(ProcessHandle.current())));
         out.println("Warming up ...");
         trial.warmUp(options.warmupSeconds);
-        Measurement echo = options.noEcho ? rounds(trial) : roundsInTurn(trial);
+        Measurement echo = options.noEcho ? rounds(trial) : alternateWithEcho(trial);
         List<Long> peaks = servers.stream()
                 .map(server -> ResourceUsage.peakMegabytes(server.pid()))
                 .toList();
@@ -160,7 +160,7 @@ public final class Benchmark {
     }
 
     /** Alternates workload and echo rounds, so that a temporary slowdown of the machine affects both. */
-    private Measurement roundsInTurn(Trial trial) throws IOException, InterruptedException {
+    private Measurement alternateWithEcho(Trial trial) throws IOException, InterruptedException {
         try (Echo echo = Echo.start(options)) {
             Trial echoTrial = echo.trial();
             echoTrial.warmUp(Math.min(options.warmupSeconds, ECHO_WARMUP_SECONDS_MAX));

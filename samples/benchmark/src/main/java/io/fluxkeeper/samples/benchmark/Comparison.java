@@ -99,7 +99,7 @@ final class Comparison {
             }
         }
         Thread.sleep(Trial.SETTLE_MILLIS);
-        contenders.forEach(RunningService::beginCounting);
+        contenders.forEach(RunningService::startMeasuring);
         List<RunningService> turns = new ArrayList<>(contenders);
         for (int i = 0; i < stage.seconds; i++) {
             for (RunningService contender : turns) {

@@ -29,14 +29,14 @@ final class GcLog {
     double pausedMillis() throws IOException {
         List<String> lines = Files.readAllLines(file);
         double sum = lines.subList(linesRead, lines.size()).stream()
-                .mapToDouble(GcLog::pauseIn)
+                .mapToDouble(GcLog::parsePauseMillis)
                 .sum();
         linesRead = lines.size();
         return sum;
     }
 
     /** The pause in milliseconds, or 0 if the line does not report a pause. */
-    static double pauseIn(String line) {
+    static double parsePauseMillis(String line) {
         Matcher matcher = PAUSE.matcher(line);
         return matcher.find() ? Double.parseDouble(matcher.group(1)) : 0;
     }

@@ -182,7 +182,7 @@ final class Options {
      *
      * @param authority the CA certificate file, or null for plaintext connections
      */
-    List<String> ofLoad(List<String> peers, @Nullable Path authority) {
+    List<String> loadProcessArgs(List<String> peers, @Nullable Path authority) {
         List<String> load = new ArrayList<>(List.of(
                 "--workload",
                 workload.name(),

@@ -83,7 +83,7 @@ final class RunningService implements AutoCloseable {
 
     /** Sets up the connections and znodes for a workload, replacing those of the previous workload. */
     void prepare(Options stage) throws IOException {
-        send(String.join(LoadProcess.SEPARATOR, stage.ofLoad(ensemble.addresses(), ensemble.certificate())));
+        send(String.join(LoadProcess.SEPARATOR, stage.loadProcessArgs(ensemble.addresses(), ensemble.certificate())));
     }
 
     /** Reads the next result line of the load process, skipping log output from libraries. */
@@ -121,7 +121,7 @@ final class RunningService implements AutoCloseable {
      * Resets the counters and starts measuring. Server CPU time between rounds is included, because servers may defer
      * work for seconds.
      */
-    void beginCounting() {
+    void startMeasuring() {
         rates.clear();
         latencies.reset();
         nanos = 0;

@@ -34,7 +34,7 @@ final class Numbers {
     }
 
     /** The number of documents that contain the digit. */
-    int foundWith(int digit) throws IOException, InterruptedException {
+    int countWithDigit(int digit) throws IOException, InterruptedException {
         return search("digits:" + digit, 0).path("numFound").asInt();
     }
 

@@ -151,7 +151,7 @@ public final class SolrSample {
         Set<Integer> found = numbers.all(count + 1);
         check(found.equals(expected), "%d documents were indexed, but a query returned: %s", count, found);
         check(numbers.found() == count, "some of the %d documents are duplicated", count);
-        int withSeven = numbers.foundWith(7);
+        int withSeven = numbers.countWithDigit(7);
         long expectedWithSeven = expected.stream()
                 .filter(number -> Integer.toString(number).contains("7"))
                 .count();
