@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs a command while holding a lock, and exits with that command's exit code.",
             "The command is stopped before another client can acquire the lock.",
+            "If fluxkeeper itself gets SIGKILL, the command runs on: guard its writes with FLUXKEEPER_FENCE.",
             ""
         })
 final class LockCommand extends HoldingCommand {
