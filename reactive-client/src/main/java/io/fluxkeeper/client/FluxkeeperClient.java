@@ -148,7 +148,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         return root.checkedFlux(() -> {
             if (!session.options().session()) {
                 throw new IllegalArgumentException(
-                        "cannot list this client's ephemeral znodes, because the client" + " has no session");
+                        "cannot list this client's ephemeral znodes, because the client has no session");
             }
             return ownedAfter(null)
                     .expand(page -> page.more()

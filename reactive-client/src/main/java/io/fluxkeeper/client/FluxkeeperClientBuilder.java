@@ -150,7 +150,8 @@ public final class FluxkeeperClientBuilder {
      * Connects with TLS 1.3. Each peer's certificate must include the host name or address that the client connects to.
      * If the CA file or the {@link #certificate} files are replaced, new connections use the new content.
      *
-     * @param ca a PEM, PKCS#12 or JKS file with the trusted certificate authorities; null for the JVM's default trust store
+     * @param ca a PEM, PKCS#12 or JKS file with the trusted certificate authorities; null for the JVM's default trust
+     *     store
      * @throws IllegalArgumentException on connecting, if a file is unusable
      */
     public FluxkeeperClientBuilder tls(@Nullable Path ca) {

@@ -114,7 +114,7 @@ public final class RawClient {
             Operation.Create create = RootPrefixer.create(root, spec.operation());
             if (create.mode().isEphemeral() && !session.options().session()) {
                 throw new IllegalArgumentException(
-                        "an ephemeral znode needs a session, but this client was built" + " withoutSession()");
+                        "an ephemeral znode needs a session, but this client was built withoutSession()");
             }
             return session.write(
                     Routes.ZNODE_CREATE,

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs a temporary ensemble and one client command, so that {@code bin/archive-classes} can record the classes that they
- * load. The peers start through {@link Main}, as real ones do.
+ * Runs a temporary ensemble and one client command, so that {@code bin/archive-classes} can record the classes that
+ * they load. The peers start through {@link Main}, as real ones do.
  */
 final class TrainingRun {
     /** Two peers are enough to load the classes of both a leader and a follower. */

@@ -2,8 +2,8 @@ package io.fluxkeeper.core;
 
 /**
  * Versions of the rules for executing transactions, and of the log and storage formats. The active version is part of
- * the replicated state and is raised only by a transaction. Until the version is raised, a newer release writes only what an older one
- * can read ({@code core/docs/internals/formats.md}).
+ * the replicated state and is raised only by a transaction. Until the version is raised, a newer release writes only
+ * what an older one can read ({@code core/docs/internals/formats.md}).
  */
 public final class SemanticsVersion {
     /** The version that every new ensemble starts with, whichever release bootstraps it. */
@@ -27,7 +27,10 @@ public final class SemanticsVersion {
      */
     public static final int HISTORY_IN_CHANGES = 4;
 
-    /** From this version on, ACLs can be changed. They are also enforced if the ensemble's settings enable access control. */
+    /**
+     * From this version on, ACLs can be changed. They are also enforced if the ensemble's settings enable access
+     * control.
+     */
     public static final int ACCESS_CONTROL = 4;
 
     /** Adds znodes with a time to live. */
@@ -79,14 +82,14 @@ public final class SemanticsVersion {
     public static final int CHANGE_LOG_TRUNCATION = 6;
 
     /**
-     * Adds health reports. Peers send them to any peer whose release supports this version, even if the ensemble has not activated
-     * the version.
+     * Adds health reports. Peers send them to any peer whose release supports this version, even if the ensemble has
+     * not activated the version.
      */
     public static final int HEALTH_REPORTS = 6;
 
     /**
-     * Adds address announcements. A peer announces its address if its release supports this version, even if the ensemble has not activated the
-     * version.
+     * Adds address announcements. A peer announces its address if its release supports this version, even if the
+     * ensemble has not activated the version.
      */
     public static final int ADDRESS_ANNOUNCEMENTS = 6;
 

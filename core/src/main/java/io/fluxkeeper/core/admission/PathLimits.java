@@ -22,7 +22,10 @@ public final class PathLimits {
      */
     public static final int QUOTA_LEVELS_MAX = 64;
 
-    /** The number of path levels that {@code /zookeeper/quota/PATH/zookeeper_limits} adds to PATH. That znode stores the quota limits of PATH. */
+    /**
+     * The number of path levels that {@code /zookeeper/quota/PATH/zookeeper_limits} adds to PATH. That znode stores the
+     * quota limits of PATH.
+     */
     private static final int QUOTA_EXTRA_LEVELS = 3;
 
     private static final int SHOWN_CHARACTERS_MAX = 200;

@@ -8,10 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the memory of long paths and ACLs to quotas. As in ZooKeeper, quotas count only znodes and data, so very long paths and ACLs could
- * fill the tree without exceeding any quota. A znode's <em>excess</em> is the heap that its path and ACL take beyond
- * the overhead of an ordinary znode. This class counts the excess against both hard limits: each byte counts toward the
- * byte limit, and each KiB counts as one znode toward the count limit.
+ * Charges the memory of long paths and ACLs to quotas. As in ZooKeeper, quotas count only znodes and data, so very long
+ * paths and ACLs could fill the tree without exceeding any quota. A znode's <em>excess</em> is the heap that its path
+ * and ACL take beyond the overhead of an ordinary znode. This class counts the excess against both hard limits: each
+ * byte counts toward the byte limit, and each KiB counts as one znode toward the count limit.
  */
 final class QuotaOverhead {
     private static final int BYTES_PER_ZNODE = 1_024;

@@ -24,18 +24,21 @@ final class TreeBudget {
     }
 
     /**
-     * The minimum size of this peer's share of the tree's free space, which is divided among the peers. Pending writes of up to this total size are
-     * admitted whenever the tree has room for them.
+     * The minimum size of this peer's share of the tree's free space, which is divided among the peers. Pending writes
+     * of up to this total size are admitted whenever the tree has room for them.
      */
     private static final long PENDING_BYTES_MIN = 64 << 10;
 
     /**
-     * The maximum number of bytes that one write may take from the reserve (the extra space above the tree size limit). The same number limits the total that one
-     * connection may take, not counting ephemeral znodes.
+     * The maximum number of bytes that one write may take from the reserve (the extra space above the tree size limit).
+     * The same number limits the total that one connection may take, not counting ephemeral znodes.
      */
     private static final long DRAW_BYTES_MAX = 8 << 10;
 
-    /** The limit on ephemeral znodes per connection when the tree is full. It applies once a quarter of the reserve (the extra space above the tree size limit) is used. */
+    /**
+     * The limit on ephemeral znodes per connection when the tree is full. It applies once a quarter of the reserve (the
+     * extra space above the tree size limit) is used.
+     */
     private static final int FEW_EPHEMERALS = 16;
 
     /** The limit on the tree's heap size; 0 for no limit. */
@@ -44,18 +47,21 @@ final class TreeBudget {
     private final long reserveBytes;
     private final LongToIntFunction ephemeralsOfConnection;
 
-    /** The bytes that each connection has taken from the reserve (the extra space above the tree size limit), excluding ephemeral znodes. */
+    /**
+     * The bytes that each connection has taken from the reserve (the extra space above the tree size limit), excluding
+     * ephemeral znodes.
+     */
     private final Map<Long, Long> drawn = new HashMap<>();
 
     /**
-     * The bytes that each client address has taken from the reserve (the extra space above the tree size limit). Without this count, a client could evade the limit
-     * per connection by reconnecting.
+     * The bytes that each client address has taken from the reserve (the extra space above the tree size limit).
+     * Without this count, a client could evade the limit per connection by reconnecting.
      */
     private final Map<String, Long> drawnByAddress = new HashMap<>();
 
     /**
-     * The connections with a pending write that uses the reserve (the extra space above the tree size limit). A connection may have only one such write at a
-     * time, so that its use of the reserve is counted exactly.
+     * The connections with a pending write that uses the reserve (the extra space above the tree size limit). A
+     * connection may have only one such write at a time, so that its use of the reserve is counted exactly.
      */
     private final Set<Long> drawing = new HashSet<>();
 

@@ -6,8 +6,9 @@ import io.fluxkeeper.core.Zxid;
  * Chooses the first epoch of a restored ensemble. That epoch must exceed all epochs used before, because clients reject
  * zxids older than those they have seen, and fencing tokens must increase.
  *
- * <p>This must hold even if the same backup is restored twice. The two restores differ only in when they run, so the number of skipped epochs depends on the backup's age. There are only 2^23 epochs, so the number skipped grows with the
- * square root of the backup's age and stays below a quarter of the remaining epochs.
+ * <p>This must hold even if the same backup is restored twice. The two restores differ only in when they run, so the
+ * number of skipped epochs depends on the backup's age. There are only 2^23 epochs, so the number skipped grows with
+ * the square root of the backup's age and stays below a quarter of the remaining epochs.
  */
 public final class EpochLeap {
     /**

@@ -43,7 +43,8 @@ import java.util.TreeSet;
  */
 public final class Restoration {
     /**
-     * The lowest journal format version that a restore writes. Older releases cannot open this format, which is intended: they would let peers with empty data directories elect a leader that lacks the backup.
+     * The lowest journal format version that a restore writes. Older releases cannot open this format, which is
+     * intended: they would let peers with empty data directories elect a leader that lacks the backup.
      */
     private static final int FORMAT_MIN = 6;
 

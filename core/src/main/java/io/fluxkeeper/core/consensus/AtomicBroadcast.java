@@ -17,7 +17,8 @@ public interface AtomicBroadcast {
     void handle(Input input, Effects effects);
 
     /**
-     * Whether entries are waiting for delivery. If so, the caller should run another input batch, even if there are no new inputs.
+     * Whether entries are waiting for delivery. If so, the caller should run another input batch, even if there are no
+     * new inputs.
      */
     boolean hasMoreToDo();
 
@@ -117,8 +118,9 @@ public interface AtomicBroadcast {
     Zxid lastCommitted();
 
     /**
-     * The tick of this leader's last contact with a quorum. Since that tick, the leader has heard from enough followers to form a quorum with them. Returns -1 if this peer is not leading. Ticks count
-     * from construction. Session expiry uses this value, so that an isolated leader expires no sessions.
+     * The tick of this leader's last contact with a quorum. Since that tick, the leader has heard from enough followers
+     * to form a quorum with them. Returns -1 if this peer is not leading. Ticks count from construction. Session expiry
+     * uses this value, so that an isolated leader expires no sessions.
      */
     long quorumHeardTick();
 

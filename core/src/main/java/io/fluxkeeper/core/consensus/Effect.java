@@ -8,12 +8,17 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import org.jspecify.annotations.Nullable;
 
-/** An action that the consensus state machine asks its host (the replica) to perform. The host must perform effects in the order in which they were emitted. */
+/**
+ * An action that the consensus state machine asks its host (the replica) to perform. The host must perform effects in
+ * the order in which they were emitted.
+ */
 public sealed interface Effect {
     /** Calls the handler's method for this kind of effect. */
     void handledBy(Handler handler);
 
-    /** A visitor for effects. Adding a kind of effect causes a compile error in every visitor that does not handle it. */
+    /**
+     * A visitor for effects. Adding a kind of effect causes a compile error in every visitor that does not handle it.
+     */
     interface Handler extends TransferHandler {
         void onPersist(Persist effect);
 
@@ -82,13 +87,14 @@ public sealed interface Effect {
     /** When a message may be sent. */
     enum When {
         /**
-         * The default. The message is held back until all previously emitted journal records are durable, including those emitted for earlier inputs.
+         * The default. The message is held back until all previously emitted journal records are durable, including
+         * those emitted for earlier inputs.
          */
         DURABLE,
         /**
-         * The replica sends the message immediately, but never ahead of an earlier message in the same {@link PeerMessage.Lane}. Use this only for messages
-         * that make no claim about this peer's disk: proposals, commits, a leader's synchronization messages, pings,
-         * forwarded requests, and votes based on durable state.
+         * The replica sends the message immediately, but never ahead of an earlier message in the same
+         * {@link PeerMessage.Lane}. Use this only for messages that make no claim about this peer's disk: proposals,
+         * commits, a leader's synchronization messages, pings, forwarded requests, and votes based on durable state.
          */
         NOW
     }
@@ -118,8 +124,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Asks the replica to pin its last checkpoint, so that the checkpoint stays readable while another peer downloads it
-     * as a snapshot. The replica responds with {@link Input.SnapshotPinned}.
+     * Asks the replica to pin its last checkpoint, so that the checkpoint stays readable while another peer downloads
+     * it as a snapshot. The replica responds with {@link Input.SnapshotPinned}.
      */
     record PinSnapshot(PeerId to, long link, long transfer) implements SnapshotStep {
         @Override
@@ -136,7 +142,9 @@ public sealed interface Effect {
         }
     }
 
-    /** Downloads a pinned snapshot into a new file. The replica responds with SnapshotFetched or SnapshotFetchFailed. */
+    /**
+     * Downloads a pinned snapshot into a new file. The replica responds with SnapshotFetched or SnapshotFetchFailed.
+     */
     record FetchSnapshot(PeerId from, long link, long transfer, Zxid zxid, long digest) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {
@@ -190,8 +198,8 @@ public sealed interface Effect {
     /**
      * This peer has synchronized with its leader. Informational only.
      *
-     * @param begin the position that the received entries follow: this peer's previous last entry (DIFF), the truncation point (TRUNC)
-     *     or the snapshot's position (SNAP)
+     * @param begin the position that the received entries follow: this peer's previous last entry (DIFF), the
+     *     truncation point (TRUNC) or the snapshot's position (SNAP)
      * @param entryCount the number of entries received after {@code begin}
      */
     record Synchronized(PeerId leader, SyncMode mode, Zxid begin, int entryCount) implements Effect {
@@ -246,7 +254,8 @@ public sealed interface Effect {
      * @param serving whether the peer is part of an established quorum, so that it accepts proposals (leader) or
      *     forwards writes (follower)
      * @param note a message for the operator; null if there is none
-     * @param stalled whether the peer is not serving because its disk is stalled. In that case, clients should not wait at this peer for an election to finish
+     * @param stalled whether the peer is not serving because its disk is stalled. In that case, clients should not wait
+     *     at this peer for an election to finish
      */
     record Status(
             Role role,

@@ -162,7 +162,9 @@ public sealed interface Input {
             this(transfer, file, zxid, chain, digest, Lineage.GOES_ON);
         }
 
-        /** Returns a copy with the given lineage, which says whether the snapshot contains all of this peer's changes. */
+        /**
+         * Returns a copy with the given lineage, which says whether the snapshot contains all of this peer's changes.
+         */
         public SnapshotFetched of(Lineage found) {
             return new SnapshotFetched(transfer, file, zxid, chain, digest, found);
         }

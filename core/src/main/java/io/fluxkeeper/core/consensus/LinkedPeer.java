@@ -49,8 +49,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     private final TreeSet<PeerId> membershipStatePeers = new TreeSet<>();
 
     /**
-     * The voting configuration last reported to the replica. The initial value is the configuration recovered from disk, so that
-     * only later changes are reported.
+     * The voting configuration last reported to the replica. The initial value is the configuration recovered from
+     * disk, so that only later changes are reported.
      */
     private @Nullable JointConfig reportedConfig;
 
@@ -209,8 +209,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Without this check, such a peer could win an election, because peers that bootstrap with an empty data directory vote immediately and may form a majority. After the first membership change, this method returns false, because by then a
-     * majority has the backup or the operator has accepted its loss.
+     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Without
+     * this check, such a peer could win an election, because peers that bootstrap with an empty data directory vote
+     * immediately and may form a majority. After the first membership change, this method returns false, because by
+     * then a majority has the backup or the operator has accepted its loss.
      */
     protected final boolean lacksInitialState() {
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
@@ -285,7 +287,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Retries the bootstrap if this peer has no ensemble yet. Also stops this peer from serving if it is its ensemble's only voter and a second ensemble lists it as a member. A sole voter is a majority by itself, so the majority rule cannot prevent that split brain.
+     * Retries the bootstrap if this peer has no ensemble yet. Also stops this peer from serving if it is its ensemble's
+     * only voter and a second ensemble lists it as a member. A sole voter is a majority by itself, so the majority rule
+     * cannot prevent that split brain.
      */
     private void checkClaims() {
         if (bootstrap.membership() == Membership.NONE) {

@@ -5,7 +5,10 @@ public interface PeerMessage {
     /** Which of the two channels between peers carries this message. */
     Lane lane();
 
-    /** The two channels (lanes) of a connection between two peers. Messages are ordered within a lane, but not across lanes. */
+    /**
+     * The two channels (lanes) of a connection between two peers. Messages are ordered within a lane, but not across
+     * lanes.
+     */
     enum Lane {
         /** Synchronization, proposals, acknowledgements and commits. */
         LOG,

@@ -8,7 +8,10 @@ public interface PeerMessageCodec {
     /** Whether this codec decodes the messages that start with the given tag byte. */
     boolean owns(int tag);
 
-    /** Writes the message with its tag. Returns false and writes nothing if this codec does not handle the message's type. */
+    /**
+     * Writes the message with its tag. Returns false and writes nothing if this codec does not handle the message's
+     * type.
+     */
     boolean write(PeerMessage message, BinaryWriter out);
 
     /**

@@ -14,8 +14,8 @@ public interface PeerRole {
     boolean isServing();
 
     /**
-     * The role's explanation of why this peer is not serving. If the explanation is empty, the status shows the reason for the last
-     * role change instead.
+     * The role's explanation of why this peer is not serving. If the explanation is empty, the status shows the reason
+     * for the last role change instead.
      */
     default String whyNotServing() {
         return "";
@@ -36,7 +36,8 @@ public interface PeerRole {
     default void endOfBatch() {}
 
     /**
-     * Called when another peer has reported its membership status. The report may have changed this peer's own membership status, for example by completing the bootstrap.
+     * Called when another peer has reported its membership status. The report may have changed this peer's own
+     * membership status, for example by completing the bootstrap.
      */
     default void onMembershipStatus(PeerId peer) {}
 

@@ -66,8 +66,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected abstract long epoch();
 
     /**
-     * Whether this peer is certain that it has not missed an unsafe recovery before the given epoch or ballot. Either of two conditions is sufficient. First, the epoch (or ballot round) is below 1,000, whereas an unsafe recovery adds at least 1,000. Second,
-     * this peer has itself accepted entries from a leader with the same or a higher epoch or ballot.
+     * Whether this peer is certain that it has not missed an unsafe recovery before the given epoch or ballot. Either
+     * of two conditions is sufficient. First, the epoch (or ballot round) is below 1,000, whereas an unsafe recovery
+     * adds at least 1,000. Second, this peer has itself accepted entries from a leader with the same or a higher epoch
+     * or ballot.
      *
      * @param leadership the epoch or ballot in which a configuration was proposed
      */
@@ -268,7 +270,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     /**
-     * Emits the status if it has changed. This method runs after every input. Call it earlier if the replica must see the new status before the input's remaining effects.
+     * Emits the status if it has changed. This method runs after every input. Call it earlier if the replica must see
+     * the new status before the input's remaining effects.
      */
     protected final void emitStatus() {
         Effect.Status status = status();

@@ -38,7 +38,7 @@ final class SyncMarker implements AutoCloseable {
 
     /**
      * The size of a sync marker slot in format 2. Format 2 adds two fields to the format 1 slot: the highest zxid, and
-     * a checksum over all preceding bytes of the slot.
+     * a checksum over that zxid and the format 1 fields, excluding the format 1 checksum.
      */
     private static final int EXTENDED_BYTES = SLOT_BYTES + Long.BYTES + Integer.BYTES;
 

@@ -86,7 +86,10 @@ final class Applier {
         delivered.add(entry);
     }
 
-    /** Whether the next input batch has entries to apply. */
+    /**
+     * Whether entries committed in earlier batches are ready to apply. False while back-pressure from the store pauses
+     * applying.
+     */
     boolean hasDueEntries() {
         return !due.isEmpty() && !waitsForStore();
     }

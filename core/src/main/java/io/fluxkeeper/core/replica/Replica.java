@@ -330,8 +330,8 @@ public final class Replica {
     }
 
     /**
-     * Returns a warning if the tree is above 99% of its size limit; otherwise null. The tree may never reach 100%, because
-     * writes that do not fit are rejected.
+     * Returns a warning if the tree is above 99% of its size limit; otherwise null. The tree may never reach 100%,
+     * because writes that do not fit are rejected.
      */
     private @Nullable String treeWarning() {
         long bytesMax = context.config.bounds().treeBytesMax();

@@ -211,7 +211,7 @@ public final class PartialState {
                 SettingDefinition.of(Math.toIntExact(rows.getOrDefault(SemanticsVersion.SETTING, 0L)))) {
             long assumed = setting.name().equals(SettingDefinition.ENFORCE_ACLS) ? 1 : setting.initial();
             if (rows.putIfAbsent(setting.name(), assumed) == null) {
-                losses.add("the setting " + setting.name() + ", which was reset to " + assumed);
+                losses.add("the setting " + setting.name() + ", which is now " + assumed);
             }
         }
         return rows;

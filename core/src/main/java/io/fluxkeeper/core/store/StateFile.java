@@ -259,9 +259,9 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Keeps the buffer for reuse. The first time a buffer grows beyond {@link #SMALL_BYTES_MAX}, it is replaced by one
-     * of the maximum size, {@link #KEPT_BYTES_MAX}. Growing the buffer later could fail: a heap full of large values
-     * can be too fragmented, even if enough memory is free in total.
+     * Keeps the buffer for reuse. The first buffer to outgrow {@link #SMALL_BYTES_MAX} is dropped instead, and the next
+     * one is allocated at the full {@link #KEPT_BYTES_MAX}. Allocating early is safer, because large values may later
+     * fragment the heap.
      */
     @Override
     public void releaseWriteBuffer(WriteBuffer buffer) {

@@ -165,7 +165,10 @@ public final class Znode {
                 ephemeralOwner);
     }
 
-    /** Returns a copy that shows different data to a client, with unchanged versions and zxids. */
+    /**
+     * Returns a copy whose data is a value computed at read time, such as quota usage. Versions and zxids are
+     * unchanged.
+     */
     public Znode withDisplayedData(byte[] shown) {
         return withContent(shown);
     }

@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses durations such as {@code 500ms} or {@code 1d}. Throws {@link IllegalArgumentException} with a message for the user. */
+/**
+ * Parses durations such as {@code 500ms} or {@code 1d}. Throws {@link IllegalArgumentException} with a message for the
+ * user.
+ */
 public final class Durations {
     private static final Pattern TIME = Pattern.compile(
             "([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(ms|msecs?|millis|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|)",

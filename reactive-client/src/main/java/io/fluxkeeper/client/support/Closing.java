@@ -10,8 +10,8 @@ public final class Closing {
     private Closing() {}
 
     /**
-     * Subscribes to {@code release}, which frees a resource, and blocks until it completes. On an event loop or an interrupted thread, only starts the
-     * release.
+     * Subscribes to {@code release}, which frees a resource, and blocks until it completes. On an event loop or an
+     * interrupted thread, only starts the release.
      *
      * @param release must complete in bounded time, and must keep running even if its subscription is cancelled
      */

@@ -7,7 +7,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
-/** Finds the client addresses of the current members, which differ from the configured ones after a membership change. */
+/**
+ * Finds the client addresses of the current members, which differ from the configured ones after a membership change.
+ */
 public record MemberAddresses(AdminQuery adminQuery, PeerId self, PeersByClient peers) {
     private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 

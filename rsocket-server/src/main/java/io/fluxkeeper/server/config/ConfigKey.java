@@ -76,7 +76,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Advertised> ZOOKEEPER_ADVERTISED = key(
             "zookeeper.advertised",
             "auto",
-            "HOST:PORT with a port from 1 to 65535, auto for this peer's address," + " or off to advertise no address",
+            "HOST:PORT with a port from 1 to 65535, auto for this peer's address, or off to advertise no address",
             Advertised::parse);
     /**
      * The maximum size of a ZooKeeper request. It corresponds to ZooKeeper's {@code jute.maxbuffer} and has the same

@@ -29,8 +29,8 @@ public final class Admission {
     private static final int IDENTITY_OVERHEAD_BYTES = 64;
 
     /**
-     * The memory for a client's identities that is already included in {@link #RSOCKET_CONNECTION_BYTES} and {@link
-     * #ZOOKEEPER_CONNECTION_BYTES}. An ordinary client needs no more. Only the excess is charged separately.
+     * The memory allowed for the identities of a typical client. The fixed charge for a connection includes this
+     * allowance, so only the excess is charged separately.
      */
     private static final int INCLUDED_IDENTITY_BYTES = 512;
 

@@ -63,8 +63,7 @@ public final class ImportZooKeeperCommand extends Tool {
 
     @Option(
             names = "--accept-loss",
-            description =
-                    "Import even if transactions may be missing, for example if there is a snapshot but no" + " log.")
+            description = "Import even if transactions may be missing, for example if there is a snapshot but no log.")
     private boolean acceptLoss;
 
     @Override

@@ -138,9 +138,13 @@ final class SnapshotSender {
             throw new TransferException("snapshot transfer " + fetch.transfer() + " was not offered on this link");
         }
         StateMeta meta = offer.pin.meta();
-        if (!meta.applied().equals(fetch.zxid()) || meta.digest() != fetch.digest()) {
+        if (!meta.applied().equals(fetch.zxid())) {
             throw new TransferException("transfer " + fetch.transfer() + " is a snapshot at " + meta.applied()
                     + ", not " + fetch.zxid() + " as requested");
+        }
+        if (meta.digest() != fetch.digest()) {
+            throw new TransferException(
+                    "the snapshot of transfer " + fetch.transfer() + " does not have the requested digest");
         }
         if (offer.chunks != null) {
             throw new TransferException("snapshot transfer " + fetch.transfer() + " has already been fetched");

@@ -88,13 +88,13 @@ public final class Flags {
     @Option(
             names = "--accept-loss",
             description =
-                    "Unsafe recovery: accept the loss of committed writes. Use only if no quorum has" + " intact data.")
+                    "Unsafe recovery: accept the loss of committed writes. Use only if no quorum has intact data.")
     boolean acceptLoss;
 
     @Option(
             names = "--found",
             paramLabel = "IDS",
-            description = "Peers that bootstrap a new ensemble, for example 1,2. Must be a majority; default all.")
+            description = "Peers that bootstrap a new ensemble, for example 1,2. At least a majority; default all.")
     @Nullable String found;
 
     @Option(names = "--version", versionHelp = true, description = "Print the version.")

@@ -329,7 +329,7 @@ public final class PeerAssembly implements PeerComponents {
     private static AtomicBroadcast broadcast(
             ServerConfig config, Ensemble ensemble, SortedSet<PeerId> founders, RecoveredLog log) {
         SecureRandom random = new SecureRandom();
-        // The id is positive: the shift clears the sign bit, and setting the lowest bit rules out 0.
+        // The id must be positive and odd, because an even id can encode a restored backup (see InitialState).
         long freshEnsembleId = random.nextLong() >>> 1 | 1;
         if (config.consensus() == Algorithm.MULTI_PAXOS) {
             PaxosLimits limits = PaxosLimits.DEFAULT.withHistory(

@@ -109,7 +109,9 @@ final class AdminPortOptions {
         return address;
     }
 
-    /** Prepares a request. Uses HttpURLConnection because {@code java.net.http} has no read timeout for a response body. */
+    /**
+     * Prepares a request. Uses HttpURLConnection because {@code java.net.http} has no read timeout for a response body.
+     */
     HttpURLConnection request(String path) throws IOException {
         int timeoutMillis;
         String token;
@@ -198,7 +200,7 @@ final class AdminPortOptions {
         }
         if (auth != null && !auth.isEmpty() && !auth.startsWith(Context.USER)) {
             throw new IllegalArgumentException(
-                    "--auth must be user:NAME:TOKEN: the admin port does not" + " accept passwords");
+                    "--auth must be user:NAME:TOKEN: the admin port does not accept passwords");
         }
         String credential = Objects.requireNonNullElse(
                 auth == null ? context.credential(System.getenv()) : auth, variable(Context.AUTH));

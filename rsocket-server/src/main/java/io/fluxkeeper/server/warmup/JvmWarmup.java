@@ -81,7 +81,7 @@ public final class JvmWarmup {
         for (int tick = 0; !reached.getAsBoolean(); tick++) {
             if (tick == TICKS_MAX) {
                 throw new IllegalStateException(
-                        "a warm-up step did not" + " complete within " + TICKS_MAX + " ticks: " + goal);
+                        "a warm-up step did not complete within " + TICKS_MAX + " ticks: " + goal);
             }
             ensemble.tick();
         }

@@ -12,7 +12,10 @@ public final class BinaryWriter {
      */
     private static final int HEADROOM_BYTES_MAX = 4 << 10;
 
-    /** Sets the threshold for a large value: at least 1/4 of the array's size. For a large value, the array grows only as much as needed, because doubling would waste space. */
+    /**
+     * Sets the threshold for a large value: at least 1/4 of the array's size. For a large value, the array grows only
+     * as much as needed, because doubling would waste space.
+     */
     private static final int LARGE_SHARE = 4;
 
     private static final int LARGE_BYTES_MIN = 4 << 10;

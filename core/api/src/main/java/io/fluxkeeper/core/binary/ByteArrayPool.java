@@ -4,7 +4,8 @@ import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 
 /**
- * A pool of large byte arrays. Without reuse, a generational garbage collector would copy each array several times during its few seconds of life, and then promote it to the old generation.
+ * A pool of large byte arrays. Without reuse, a generational garbage collector would copy each array several times
+ * during its few seconds of life, and then promote it to the old generation.
  *
  * <p>The pool never holds more arrays than were in use at once. It holds them through a soft reference, so the
  * collector can free them under memory pressure. Not thread-safe.

@@ -7,8 +7,9 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the Jackson modules on the class path. The search blocks on file I/O, so a client searches in advance. Otherwise the search would run during the first JSON conversion, which usually happens on an event loop. This class does not
- * instantiate the modules or the mapper, because most commands never use them.
+ * Finds the Jackson modules on the class path. The search blocks on file I/O, so a client searches in advance.
+ * Otherwise the search would run during the first JSON conversion, which usually happens on an event loop. This class
+ * does not instantiate the modules or the mapper, because most commands never use them.
  */
 public final class JacksonModules {
     private static volatile @Nullable List<ServiceLoader.Provider<Module>> found;

@@ -131,7 +131,10 @@ public final class ApiCodec implements MessageCodec {
         return readers.containsKey(type);
     }
 
-    /** Decodes a request; empty input counts as a request with no fields. If the request is invalid, the exception names the field and the allowed values. */
+    /**
+     * Decodes a request; empty input counts as a request with no fields. If the request is invalid, the exception names
+     * the field and the allowed values.
+     */
     @Override
     public <Q extends ClientRequest> Q readRequest(Class<Q> type, byte[] bytes, int offset, int length)
             throws MalformedRequestException {
@@ -160,7 +163,10 @@ public final class ApiCodec implements MessageCodec {
         }
     }
 
-    /** Extracts the {@link WriteStamp} (session and cxid) from a request. Returns null if the input has no valid stamp, or is not exactly one complete object. */
+    /**
+     * Extracts the {@link WriteStamp} (session and cxid) from a request. Returns null if the input has no valid stamp,
+     * or is not exactly one complete object.
+     */
     @Override
     public @Nullable WriteStamp findStamp(InputStream bytes) {
         try (JsonParser parser = stamps.createParser(bytes)) {

@@ -72,7 +72,8 @@ public sealed interface ClientRequest {
      * @param timeoutMillis the requested timeout; the reply has the negotiated one
      * @param session the session to reattach; null to open a new one
      * @param password the password of the session to reattach; null for a new session
-     * @param atLeast the highest zxid the client has seen. The reply's zxid is never lower than this value, because the request is logged as a new transaction
+     * @param atLeast the highest zxid the client has seen. The reply's zxid is never lower than this value, because the
+     *     request is logged as a new transaction
      */
     record OpenSession(
             int timeoutMillis,
@@ -848,7 +849,10 @@ public sealed interface ClientRequest {
 
     /** An administrative request about the peer that receives it. */
     sealed interface PeerRequest extends ClientRequest {
-        /** Whether this request is open to every client. If it is not, only operators may send it while access control is enabled. */
+        /**
+         * Whether this request is open to every client. If it is not, only operators may send it while access control
+         * is enabled.
+         */
         default boolean needsNoOperator() {
             return false;
         }
@@ -885,7 +889,8 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code ensemble.handover}: starts a leader transfer. A leader also starts a transfer by itself when it shuts down.
+     * {@code ensemble.handover}: starts a leader transfer. A leader also starts a transfer by itself when it shuts
+     * down.
      *
      * @param to the new leader; null for any peer
      */

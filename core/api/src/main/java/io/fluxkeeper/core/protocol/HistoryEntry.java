@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The state of a znode after one transaction, in the result of {@code znode.history}.
  *
  * @param stat null for a delete
- * @param data the requested range of the data; null if the znode was deleted, or if its data is null, lost or not requested
+ * @param data the requested range of the data; null if the znode was deleted, or if its data is null, lost or not
+ *     requested
  */
 public record HistoryEntry(
         Zxid zxid, EventType type, @Nullable Stat stat, byte @Nullable [] data) {}

@@ -93,9 +93,11 @@ public sealed interface Operation {
      * Creates a znode.
      *
      * @param path the path; a sequential mode appends ten digits, and the path may then end with {@code /}
-     * @param data the initial data. Null and an empty array are distinct values. The array must not be modified afterwards
+     * @param data the initial data. Null and an empty array are distinct values. The array must not be modified
+     *     afterwards
      * @param acl null means open to all
-     * @param ttl the time to live in milliseconds, or null for none. The znode is deleted once it has no children and its data has not changed for this long. Requires {@link io.fluxkeeper.core.SemanticsVersion#TTL}
+     * @param ttl the time to live in milliseconds, or null for none. The znode is deleted once it has no children and
+     *     its data has not changed for this long. Requires {@link io.fluxkeeper.core.SemanticsVersion#TTL}
      * @param options null for none
      */
     record Create(

@@ -1,7 +1,8 @@
 package io.fluxkeeper.core.protocol;
 
 /**
- * The wire format of the pipeline: a request-channel whose payloads batch many requests or responses. With one frame per request, client and server would spend more on framing than on the content.
+ * The wire format of the pipeline: a request-channel whose payloads batch many requests or responses. With one frame
+ * per request, client and server would spend more on framing than on the content.
  *
  * <p>A payload is a sequence of entries with no separators. All numbers are big-endian.
  *
@@ -13,8 +14,10 @@ package io.fluxkeeper.core.protocol;
  * The client chooses the number, and the response echoes it. The tag is the route, encoded as in routing metadata: its
  * length, then its name. The code is {@link #ANSWERED}, or an error code followed by the data of an ERROR frame.
  *
- * <p>Streams share the channel. {@link #STREAM} opens one. Each item is sent as a response with the stream's number. Items use the connection's format (JSON or CBOR), even if requests use the compact format. An error ends the stream. {@link #STREAM_REQUEST} requests more
- * items and has no response. {@link #STREAM_CANCEL} is answered by a final, empty response with the stream's number.
+ * <p>Streams share the channel. {@link #STREAM} opens one. Each item is sent as a response with the stream's number.
+ * Items use the connection's format (JSON or CBOR), even if requests use the compact format. An error ends the stream.
+ * {@link #STREAM_REQUEST} requests more items and has no response. {@link #STREAM_CANCEL} is answered by a final, empty
+ * response with the stream's number.
  *
  * <pre>
  * stream          initial demand (4)  tag of the route (1 + n)  data

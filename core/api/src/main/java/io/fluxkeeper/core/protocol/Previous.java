@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Previous(byte @Nullable [] data, Stat stat) implements WithData {
     /**
-     * The maximum size of the previous data that a write can return. There are two reasons for the limit: every peer copies the
-     * data into its reply table, and a peer may keep larger values only on disk.
+     * The maximum size of the previous data that a write can return. There are two reasons for the limit: every peer
+     * copies the data into its reply table, and a peer may keep larger values only on disk.
      */
     public static final int BYTES_MAX = 511;
 

@@ -25,7 +25,8 @@ public sealed interface ServerReply {
     Zxid zxid();
 
     /**
-     * The approximate size of the data that was read for this reply. Returns 0 if the request already limits the size of the reply, as every write request does.
+     * The approximate size of the data that was read for this reply. Returns 0 if the request already limits the size
+     * of the reply, as every write request does.
      */
     long readBytes();
 
@@ -174,7 +175,8 @@ public sealed interface ServerReply {
      *
      * @param entries newest first
      * @param next the value to pass as {@code at} to get the next page; null on the last page
-     * @param keptFrom the oldest transaction that the history covers. Only the entry for the znode's current value can be older than this
+     * @param keptFrom the oldest transaction that the history covers. Only the entry for the znode's current value can
+     *     be older than this
      */
     record History(
             Zxid zxid, List<HistoryEntry> entries, @Nullable Zxid next, Zxid keptFrom) implements ServerReply {
@@ -313,7 +315,8 @@ public sealed interface ServerReply {
             implements ForZooKeeper {
 
         /**
-         * The ensemble as this peer sees it. The numbers of synced peers and pending syncs are available only on the leader.
+         * The ensemble as this peer sees it. The numbers of synced peers and pending syncs are available only on the
+         * leader.
          *
          * @param observer whether this peer is an observer
          * @param syncedVoters the serving followers that have a vote

@@ -7,7 +7,9 @@ import java.util.regex.Pattern;
  * {@code 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01}.
  */
 public final class TraceParent {
-    /** The key under which a request's composite metadata carries the header. RSocket's own tracing uses the same key. */
+    /**
+     * The key under which a request's composite metadata carries the header. RSocket's own tracing uses the same key.
+     */
     public static final String NAME = "traceparent";
 
     /** The length of the header value in ASCII characters. */

@@ -46,7 +46,8 @@ public sealed interface WatchItem {
      * @param last whether this is the stream's last change from that transaction
      * @param path the changed znode
      * @param stat the stat after the change; null if it was not requested or the znode was deleted
-     * @param data the data after the change; null if it was not requested, the znode was deleted, or the znode's data is null
+     * @param data the data after the change; null if it was not requested, the znode was deleted, or the znode's data
+     *     is null
      */
     record Changed(
             Zxid zxid,

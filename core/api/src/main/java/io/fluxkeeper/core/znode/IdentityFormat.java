@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Formats and parses identities as comma-separated {@code SCHEME:ID} entries. The commas in a certificate's subject and in a digest's
- * user name need no escaping. Any identity can also be written as a JSON string, such as {@code "sasl:a,b"}.
+ * Formats and parses identities as comma-separated {@code SCHEME:ID} entries. The commas in a certificate's subject and
+ * in a digest's user name need no escaping. Any identity can also be written as a JSON string, such as
+ * {@code "sasl:a,b"}.
  */
 public final class IdentityFormat {
     private static final Pattern NEXT_IDENTITY = Pattern.compile("\\s*+(\"|\\w++:)");

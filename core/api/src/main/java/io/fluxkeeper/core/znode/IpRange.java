@@ -87,7 +87,10 @@ final class IpRange {
         return mapped ? Arrays.copyOfRange(address, MAPPED.length, address.length) : address;
     }
 
-    /** Parses the colon-separated groups of an IPv6 address. The last group may be an IPv4 address, which counts as two groups. */
+    /**
+     * Parses the colon-separated groups of an IPv6 address. The last group may be an IPv4 address, which counts as two
+     * groups.
+     */
     private static byte @Nullable [] groups(String text) {
         if (text.isEmpty()) {
             return new byte[0];

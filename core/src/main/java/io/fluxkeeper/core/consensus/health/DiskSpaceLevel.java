@@ -4,8 +4,8 @@ package io.fluxkeeper.core.consensus.health;
 public enum DiskSpaceLevel {
     PLENTY,
     /**
-     * Free disk space is below the configured minimum. The peer rejects non-urgent client writes, but still accepts its leader's
-     * entries.
+     * Free disk space is below the configured minimum. The peer rejects non-urgent client writes, but still accepts its
+     * leader's entries.
      */
     LOW,
     /**

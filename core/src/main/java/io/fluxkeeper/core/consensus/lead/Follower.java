@@ -139,7 +139,8 @@ public abstract class Follower {
     }
 
     /**
-     * Handles the follower's report that it is now a voter. Ignores the report unless this leader has promoted the follower with an Admit message.
+     * Handles the follower's report that it is now a voter. Ignores the report unless this leader has promoted the
+     * follower with an Admit message.
      */
     final void onPromotionConfirmed() {
         voter |= admitSent;

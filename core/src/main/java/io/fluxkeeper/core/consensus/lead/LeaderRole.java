@@ -206,7 +206,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     /**
-     * Starts counting a promoted learner as a voter. The leader does so only when the learner reports its new membership status, because that report proves that the promotion is durable on the learner's disk.
+     * Starts counting a promoted learner as a voter. The leader does so only when the learner reports its new
+     * membership status, because that report proves that the promotion is durable on the learner's disk.
      */
     @Override
     public final void onMembershipStatus(PeerId from) {

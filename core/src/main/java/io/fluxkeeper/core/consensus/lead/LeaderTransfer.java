@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param <F> the algorithm's follower type
  */
 final class LeaderTransfer<F extends Follower> {
-    /** Divides the leader transfer timeout to give the time to wait for the preferred successor. After that time, the leader picks any caught-up follower, so that writes are not blocked for longer. */
+    /**
+     * Divides the leader transfer timeout to give the time to wait for the preferred successor. After that time, the
+     * leader picks any caught-up follower, so that writes are not blocked for longer.
+     */
     private static final int PREFERRED_TIMEOUT_DIVISOR = 2;
 
     private final LinkedPeer peer;
@@ -75,7 +78,8 @@ final class LeaderTransfer<F extends Follower> {
     }
 
     /**
-     * Picks a voter that has acknowledged the leader's whole log and knows that all of it is committed. Prefers a voter with enough free disk space, and then a voter that is not slow. The highest id breaks a tie, as it does in an
+     * Picks a voter that has acknowledged the leader's whole log and knows that all of it is committed. Prefers a voter
+     * with enough free disk space, and then a voter that is not slow. The highest id breaks a tie, as it does in an
      * election.
      */
     private @Nullable F successor() {

@@ -45,7 +45,8 @@ public final class ReadIndexes {
     }
 
     /**
-     * Completes the requests of the given ping round and all earlier rounds. Call this when a quorum has responded to the round.
+     * Completes the requests of the given ping round and all earlier rounds. Call this when a quorum has responded to
+     * the round.
      */
     public void confirm(long round, Consumer<Effect> effects) {
         while (!inFlight.isEmpty() && inFlight.getFirst().round() <= round) {

@@ -11,10 +11,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlowDiskDetector {
 
-    /** A sampled log entry counts as slow only if the leader's time to persist it is at least this multiple of the followers' time. */
+    /**
+     * A sampled log entry counts as slow only if the leader's time to persist it is at least this multiple of the
+     * followers' time.
+     */
     private static final int SLOWDOWN_MIN = 4;
 
-    /** Sets the latency below which the leader's disk never counts as slow: {@code diskStallTicks} divided by this number, or 250 ms by default. */
+    /**
+     * Sets the latency below which the leader's disk never counts as slow: {@code diskStallTicks} divided by this
+     * number, or 250 ms by default.
+     */
     private static final int TIMEOUT_DIVISOR = 12;
 
     /**
@@ -35,7 +41,8 @@ final class SlowDiskDetector {
     }
 
     /**
-     * Measures how long the sampled log entry takes to become durable, or picks a new entry to sample. Called on every tick.
+     * Measures how long the sampled log entry takes to become durable, or picks a new entry to sample. Called on every
+     * tick.
      *
      * @param last the end of the leader's log
      * @param durable the last entry on the leader's disk

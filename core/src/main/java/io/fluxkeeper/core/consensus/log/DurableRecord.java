@@ -61,7 +61,8 @@ public sealed interface DurableRecord {
     record SnapshotInstalled(String file, Zxid zxid, long chain, long digest) implements DurableRecord {}
 
     /**
-     * This peer's membership state. The state is written to a separate file, which becomes durable before this record's journal batch does.
+     * This peer's membership state. The state is written to a separate file, which becomes durable before this record's
+     * journal batch does.
      */
     record MembershipUpdate(PersistedMembership memory) implements DurableRecord {}
 

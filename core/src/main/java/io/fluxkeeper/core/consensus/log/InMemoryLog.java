@@ -22,7 +22,8 @@ public final class InMemoryLog {
     private static final long BLOCK_BYTES_MAX = 64 << 10;
 
     /**
-     * Limits a block to a quarter of the log's retention limits. Trimming removes whole blocks, so removing one larger block could leave the log empty.
+     * Limits a block to a quarter of the log's retention limits. Trimming removes whole blocks, so removing one larger
+     * block could leave the log empty.
      */
     private static final int BLOCKS_MIN = 4;
 
@@ -32,7 +33,10 @@ public final class InMemoryLog {
      */
     private static final int BLOB_SIZE_DIVISOR = 8;
 
-    /** If packed blocks hold blob references and their heap use is at most 1/16 of the retention limit, entries in flight do not count toward that limit. */
+    /**
+     * If packed blocks hold blob references and their heap use is at most 1/16 of the retention limit, entries in
+     * flight do not count toward that limit.
+     */
     private static final int REFERENCES_DIVISOR = 16;
 
     /** The position before the first entry. */
@@ -43,7 +47,10 @@ public final class InMemoryLog {
     /** The unpacked entries, which follow the packed ones. */
     private final ArrayList<SizedEntry> entries = new ArrayList<>();
 
-    /** The index that the last search of {@link #entries} found. The next search starts there, purely as an optimization. */
+    /**
+     * The index that the last search of {@link #entries} found. The next search starts there, purely as an
+     * optimization.
+     */
     private int lastFound;
 
     /**
@@ -121,7 +128,10 @@ public final class InMemoryLog {
         return mine.isPresent() && mine.getAsLong() == chain;
     }
 
-    /** Returns the zxid of the last entry at or before {@code position}, or the log's base if there is no such entry. Returns null if {@code position} is before the base. */
+    /**
+     * Returns the zxid of the last entry at or before {@code position}, or the log's base if there is no such entry.
+     * Returns null if {@code position} is before the base.
+     */
     public @Nullable Zxid floor(Zxid position) {
         Cursor at = at(position);
         return at == null ? null : at.zxid;
@@ -175,8 +185,8 @@ public final class InMemoryLog {
     }
 
     /**
-     * From now on, drops large payloads from memory when their entries are packed, and keeps only references to the journal. The payloads are
-     * needed only for messages to other peers, so a {@link BlobSource} can load them lazily.
+     * From now on, drops large payloads from memory when their entries are packed, and keeps only references to the
+     * journal. The payloads are needed only for messages to other peers, so a {@link BlobSource} can load them lazily.
      */
     public void offloadBlobsTo(BlobSource journal) {
         packed.offloadBlobsTo(journal, last());
@@ -235,8 +245,9 @@ public final class InMemoryLog {
 
     /**
      * Whether the log is larger than the retention limit. If the packed blocks hold blob references and use little
-     * heap, the unpacked entries are not counted. If they were counted, a few large entries in flight could reach the limit and cause all blocks to be dropped. Dropping the blocks would free almost no heap, yet a follower that lags by a fraction of a
-     * second would then need a snapshot.
+     * heap, the unpacked entries are not counted. If they were counted, a few large entries in flight could reach the
+     * limit and cause all blocks to be dropped. Dropping the blocks would free almost no heap, yet a follower that lags
+     * by a fraction of a second would then need a snapshot.
      */
     private boolean exceeds(long bytesKept) {
         boolean mostlyReferences =
@@ -246,7 +257,8 @@ public final class InMemoryLog {
     }
 
     /**
-     * Serializes the first {@code deliveredCount} unpacked entries into blocks, provided that they fill at least one block.
+     * Serializes the first {@code deliveredCount} unpacked entries into blocks, provided that they fill at least one
+     * block.
      *
      * @param rest whether to also pack the remainder into a partial block
      */
@@ -270,7 +282,10 @@ public final class InMemoryLog {
         }
     }
 
-    /** Returns the last entry at or before {@code position}, or the log's base if there is no such entry. Returns null if {@code position} is before the base. */
+    /**
+     * Returns the last entry at or before {@code position}, or the log's base if there is no such entry. Returns null
+     * if {@code position} is before the base.
+     */
     private @Nullable Cursor at(Zxid position) {
         int index = indexAfter(position) - 1;
         if (index >= 0) {

@@ -48,7 +48,8 @@ public final class LogRetention {
      * Creates the retention policy for a log.
      *
      * @param checkpointed the zxid of the last checkpoint
-     * @param entriesKept the number of entries to keep for lagging followers, as long as their size does not exceed {@code bytesKept}
+     * @param entriesKept the number of entries to keep for lagging followers, as long as their size does not exceed
+     *     {@code bytesKept}
      * @param bytesPinnedMax the maximum size of the log while it is retained for other peers
      */
     public LogRetention(InMemoryLog history, Zxid checkpointed, int entriesKept, long bytesKept, long bytesPinnedMax) {
@@ -63,7 +64,9 @@ public final class LogRetention {
         return history;
     }
 
-    /** Stops retaining the log for followers that lag too far, and sets how much the log may grow before the next tick. */
+    /**
+     * Stops retaining the log for followers that lag too far, and sets how much the log may grow before the next tick.
+     */
     public void tick(long now) {
         throttle.tick(now, bytesAwaited());
         for (PeerId follower : List.copyOf(catchingUp.keySet())) {
@@ -101,7 +104,8 @@ public final class LogRetention {
     }
 
     /**
-     * Packs delivered entries into byte arrays right away. As separate objects, they would survive a few young-generation collections and then die, which is the most expensive case for the garbage collector.
+     * Packs delivered entries into byte arrays right away. As separate objects, they would survive a few
+     * young-generation collections and then die, which is the most expensive case for the garbage collector.
      */
     public void delivered(Zxid delivered) {
         history.pack(delivered, entriesKept, bytesKept);
@@ -189,7 +193,10 @@ public final class LogRetention {
         ended(pins.remove(transfer));
     }
 
-    /** Trims the log as soon as a snapshot transfer or follower no longer needs its retained entries. Otherwise those entries would count against the size limit of the next transfer. */
+    /**
+     * Trims the log as soon as a snapshot transfer or follower no longer needs its retained entries. Otherwise those
+     * entries would count against the size limit of the next transfer.
+     */
     private void ended(@Nullable RetentionPin need) {
         if (need == null) {
             return;

@@ -37,7 +37,10 @@ final class PackedEntries {
 
     private BlobSource journal = BlobSource.NONE;
 
-    /** The zxid after which the journal retains large payloads, so that they can be read back. Null if the journal retains no payloads. */
+    /**
+     * The zxid after which the journal retains large payloads, so that they can be read back. Null if the journal
+     * retains no payloads.
+     */
     private @Nullable Zxid keptAfter;
 
     /** The cumulative size of all payloads that were packed as blob references. */

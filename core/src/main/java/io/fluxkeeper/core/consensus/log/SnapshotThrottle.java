@@ -8,26 +8,32 @@ package io.fluxkeeper.core.consensus.log;
  */
 final class SnapshotThrottle {
     /**
-     * Sets the write rate during the first throttled snapshot transfer. Writes are slowed so that the retained log takes at
-     * least this many ticks to grow from half of its size limit to the full limit. The duration doubles with each
-     * retry.
+     * Sets the write rate during the first throttled snapshot transfer. Writes are slowed so that the retained log
+     * takes at least this many ticks to grow from half of its size limit to the full limit. The duration doubles with
+     * each retry.
      */
     static final int SLOW_TICKS = 200;
 
     /** The maximum number of consecutive snapshot transfers during which writes are throttled. */
     static final int SLOWED_MAX = 3;
 
-    /** The throttle forgets earlier snapshot transfers once none has been aborted or throttled for this many ticks (ten minutes). */
+    /**
+     * The throttle forgets earlier snapshot transfers once none has been aborted or throttled for this many ticks (ten
+     * minutes).
+     */
     static final int FORGET_TICKS = 12_000;
 
     private final long bytesMax;
 
-    /** The number of recent snapshot transfers during which the retained log exceeded its size limit or writes were throttled. */
+    /**
+     * The number of recent snapshot transfers during which the retained log exceeded its size limit or writes were
+     * throttled.
+     */
     private int counted;
 
     /**
-     * The tick at which {@link #counted} was last incremented. Concurrent transfers that are aborted in the same tick
-     * count as one.
+     * The tick at which an aborted or throttled snapshot transfer was last counted. Transfers that are aborted in the
+     * same tick count as one.
      */
     private long countedAt;
 

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A peer's recent boots, for rollback detection. Other peers remember the latest boot that they have seen. If that boot is missing from the history, the data directory was cloned or rolled back, and may have lost writes that the peer acknowledged.
+ * A peer's recent boots, for rollback detection. Other peers remember the latest boot that they have seen. If that boot
+ * is missing from the history, the data directory was cloned or rolled back, and may have lost writes that the peer
+ * acknowledged.
  *
  * @param newest the number of the latest boot; 0 before the first
  * @param votesSince the boot in which this peer last became a voter; earlier boots are ignored

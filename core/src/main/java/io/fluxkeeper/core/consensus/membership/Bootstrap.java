@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * a founder waits for the bootstrap and joins as a learner.
  *
  * <p>A founder with an empty disk takes part only after every other founder has reported, since this boot, that it is
- * not a voter of any ensemble. This keeps a voter whose disk was wiped from bootstrapping a second ensemble, because its former leader still reports being a voter.
+ * not a voter of any ensemble. This keeps a voter whose disk was wiped from bootstrapping a second ensemble, because
+ * its former leader still reports being a voter.
  *
  * <p>A restore is a bootstrap with an {@link InitialState}: each founder is empty or has the same backup, and the
  * latest restore among them wins. A restored peer never joins an existing ensemble, because that would discard either
@@ -48,7 +49,10 @@ public final class Bootstrap {
      */
     private @Nullable InitialState restored;
 
-    /** Whether the bootstrap has waited long enough for peers not named in {@code --found} to report an existing ensemble. */
+    /**
+     * Whether the bootstrap has waited long enough for peers not named in {@code --found} to report an existing
+     * ensemble.
+     */
     private boolean waited;
 
     /** Callbacks to the owning peer. */
@@ -150,9 +154,9 @@ public final class Bootstrap {
     }
 
     /**
-     * Returns a message for the operator if no leader can be elected because too many peers are learners; otherwise an empty string.
-     * This is a deadlock, because only a leader can promote learners to voters. A peer that has not reported its status
-     * is assumed to be a voter.
+     * Returns a message for the operator if no leader can be elected because too many peers are learners; otherwise an
+     * empty string. This is a deadlock, because only a leader can promote learners to voters. A peer that has not
+     * reported its status is assumed to be a voter.
      */
     private String missingVotes(Quorum quorum, Supplier<String> newestPeerNote) {
         List<PeerId> learners = quorum.voters().stream().filter(this::isLearner).toList();
@@ -202,15 +206,16 @@ public final class Bootstrap {
     }
 
     /**
-     * Tries to bootstrap or join an ensemble. Call at startup and on every tick until this peer has an ensemble. If this is the only configured peer, it bootstraps alone.
+     * Tries to bootstrap or join an ensemble. Call at startup and on every tick until this peer has an ensemble. If
+     * this is the only configured peer, it bootstraps alone.
      */
     public void start(Callbacks callbacks) {
         advance(callbacks);
     }
 
     /**
-     * Called when the peers not named in {@code --found} have had enough time to report an existing ensemble. The bootstrap
-     * may now proceed without hearing from them.
+     * Called when the peers not named in {@code --found} have had enough time to report an existing ensemble. The
+     * bootstrap may now proceed without hearing from them.
      */
     public void onWaitElapsed(Callbacks callbacks) {
         if (!waited) {
@@ -299,7 +304,10 @@ public final class Bootstrap {
         }
     }
 
-    /** Maps each restored peer to its backup. Only this peer and the peers that have not finished bootstrapping are included. */
+    /**
+     * Maps each restored peer to its backup. Only this peer and the peers that have not finished bootstrapping are
+     * included.
+     */
     private SortedMap<PeerId, InitialState> backups() {
         SortedMap<PeerId, InitialState> backups = new TreeMap<>();
         heard.forEach((peer, status) -> {
@@ -315,7 +323,10 @@ public final class Bootstrap {
         return backups;
     }
 
-    /** Returns the most recently restored backup among the initial members; null if none of them was restored from a backup. */
+    /**
+     * Returns the most recently restored backup among the peers that bootstrap the ensemble ({@code --found}); null if
+     * none of them was restored from a backup.
+     */
     private @Nullable InitialState foundersBackup() {
         return backups().entrySet().stream()
                 .filter(backup -> founders.contains(backup.getKey()))

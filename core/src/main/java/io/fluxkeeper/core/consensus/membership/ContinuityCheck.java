@@ -7,8 +7,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no unsafe recovery or rollback has happened since this peer last took part in the ensemble. Only if neither has happened does consensus guarantee that every leader has all entries that this peer has committed. After {@code --accept-loss} or the
- * rollback of a data directory, a leader may lack some of those entries.
+ * Checks that no unsafe recovery or rollback has happened since this peer last took part in the ensemble. Only if
+ * neither has happened does consensus guarantee that every leader has all entries that this peer has committed. After
+ * {@code --accept-loss} or the rollback of a data directory, a leader may lack some of those entries.
  */
 public final class ContinuityCheck {
 

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks reports that a second process is using this peer's id. If this peer has just started or is not serving, it
- * stays out of elections for a while after a report. Without this rule, clones of two data directories could elect a second
- * leader while the real ensemble is serving. If this peer is serving and has been up for a while, it ignores the
+ * stays out of elections for a while after a report. Without this rule, clones of two data directories could elect a
+ * second leader while the real ensemble is serving. If this peer is serving and has been up for a while, it ignores the
  * report, because the other process may be the clone.
  */
 public final class DuplicateIdGuard {
@@ -29,7 +29,10 @@ public final class DuplicateIdGuard {
         return isNew;
     }
 
-    /** Clears a duplicate-id report when the peer that made the report accepts this peer's connection. The accepted connection shows that the other process with this id has disconnected from that peer. */
+    /**
+     * Clears a duplicate-id report when the peer that made the report accepts this peer's connection. The accepted
+     * connection shows that the other process with this id has disconnected from that peer.
+     */
     public void linkedWith(PeerId peer) {
         if (peer.equals(reportedBy)) {
             reportedBy = null;

@@ -34,7 +34,9 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
     }
 
     /**
-     * Whether this peer should drop its forced configuration in favor of the sender's configuration. Returns true if the sender is serving under a configuration that was not forced. Also returns true if the sender created the forced configuration but has since abandoned it.
+     * Whether this peer should drop its forced configuration in favor of the sender's configuration. Returns true if
+     * the sender is serving under a configuration that was not forced. Also returns true if the sender created the
+     * forced configuration but has since abandoned it.
      */
     private boolean isOursObsolete(PeerId from, MembershipState peerState, JointConfig theirs) {
         VoterSet committed = ours.committed();
@@ -48,7 +50,9 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
     /**
      * Whether to trust the sender's report of a forced configuration. If the sender did not force the configuration
      * itself, the report may be stale, because the configuration may have been overruled since. A report is therefore
-     * trusted in two cases only. In the first case, the sender itself forced the configuration. In the second, the report shows that a majority follows the forcing peer, which has started a membership change to make those followers voters.
+     * trusted in two cases only. In the first case, the sender itself forced the configuration. In the second, the
+     * report shows that a majority follows the forcing peer, which has started a membership change to make those
+     * followers voters.
      */
     private boolean isCredible(PeerId from, MembershipState peerState, JointConfig theirs) {
         VoterSet forced = theirs.committed();
@@ -61,9 +65,9 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
     }
 
     /**
-     * Whether adopting {@code next} would overrule this peer's forced configuration (the result of an unsafe recovery). The
-     * forced configuration is not overruled if {@code next} keeps it, or replaces it with a newer configuration that is
-     * not forced.
+     * Whether adopting {@code next} would overrule this peer's forced configuration (the result of an unsafe recovery).
+     * The forced configuration is not overruled if {@code next} keeps it, or replaces it with a newer configuration
+     * that is not forced.
      */
     boolean isOverruledBy(JointConfig next) {
         VoterSet forced = ours.committed();

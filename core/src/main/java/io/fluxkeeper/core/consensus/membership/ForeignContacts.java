@@ -24,7 +24,9 @@ public final class ForeignContacts {
         }
     }
 
-    /** The latest rejected connection to or from each peer. The map's size is bounded by the number of valid peer ids. */
+    /**
+     * The latest rejected connection to or from each peer. The map's size is bounded by the number of valid peer ids.
+     */
     private final Map<PeerId, Contact> contacts = new TreeMap<>();
 
     private long now;

@@ -6,9 +6,9 @@ import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the restored backup that an ensemble is bootstrapped from. This record is encoded in the ensemble id.
- * Every initial member persists that id, so even a member that lacks the backup remembers which backup the ensemble starts
- * from. An id that encodes a backup is even and has bit 62 set; all other ids are odd or small.
+ * Identifies the restored backup that an ensemble is bootstrapped from. The fields are packed in the ensemble id.
+ * Every peer that bootstraps the ensemble persists that id, so even a peer that lacks the backup remembers which backup
+ * the ensemble starts from. An id that encodes a backup is even and has bit 62 set; all other ids are odd or small.
  *
  * @param fingerprint identifies the backup
  * @param epoch the epoch of the last entry that the restore wrote; a later restore has a higher epoch
@@ -46,8 +46,8 @@ public record InitialState(int fingerprint, long epoch) {
     }
 
     /**
-     * Whether a leader with this initial state can lead a follower whose initial state is {@code other}. Both peers must have the same
-     * backup, and the follower's restore must not be later than the leader's.
+     * Whether a leader with this initial state can lead a follower whose initial state is {@code other}. Both peers
+     * must have the same backup, and the follower's restore must not be later than the leader's.
      */
     public boolean supersedes(InitialState other) {
         return fingerprint == other.fingerprint && epoch >= other.epoch;

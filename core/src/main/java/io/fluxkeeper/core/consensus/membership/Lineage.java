@@ -7,8 +7,9 @@ public enum Lineage {
     /** The snapshot lacks changes that this peer has committed, so it must not be installed. */
     LACKS_CHANGES,
     /**
-     * The snapshot's tree matches this peer's latest changes, but the snapshot's change log is too short to prove that the snapshot includes those changes. A matching tree is sufficient evidence if the ensemble cannot have lost committed
-     * changes.
+     * The snapshot's tree matches this peer's latest changes, but the snapshot's change log is too short to prove that
+     * the snapshot includes those changes. A matching tree is sufficient evidence if the ensemble cannot have lost
+     * committed changes.
      */
     CONSISTENT,
     /**

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A peer's membership state. A peer sends this message first on a link's {@code LOG} channel, and again whenever the
- * state changes. The receiver therefore has the state before any promise or acknowledgement that depends on it. The sender makes the state durable before sending it. Early releases do not support this message.
+ * state changes. The receiver therefore has the state before any promise or acknowledgement that depends on it. The
+ * sender makes the state durable before sending it. Early releases do not support this message.
  *
  * @param boots the sender's boot history
  * @param votes whether the sender is a voter

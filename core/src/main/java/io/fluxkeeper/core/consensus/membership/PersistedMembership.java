@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param members the voting configuration; null if the peer has not joined an ensemble or has not learned it yet
  * @param boots this peer's boot history
  * @param met for each other peer, the latest boot in which it was seen as a voter
- * @param lossAccepted whether {@code --accept-loss} has already been used. Set when the peer serves with the flag, and cleared when the peer starts without the flag
+ * @param lossAccepted whether {@code --accept-loss} has already been used. Set when the peer serves with the flag, and
+ *     cleared when the peer starts without the flag
  * @param hasMemberList whether there is a member list, which overrides the members in {@code --ensemble}
  */
 public record PersistedMembership(

@@ -9,8 +9,8 @@ import java.util.Map;
 /**
  * Unsafe recovery ({@code --accept-loss}). Recovery starts when this peer or a connected peer was started with the
  * flag, and no leader appears within a timeout. The connected peer with the newest data then forces a configuration
- * with itself as the only voter. A peer without data forces a configuration only if it has no other peer to contact. Recovery never
- * starts while a connected peer is serving.
+ * with itself as the only voter. A peer without data forces a configuration only if it has no other peer to contact.
+ * Recovery never starts while a connected peer is serving.
  */
 public final class UnsafeRecovery {
     private final LinkedPeer peer;
@@ -33,13 +33,16 @@ public final class UnsafeRecovery {
         return accepted;
     }
 
-    /** Disarms {@code --accept-loss} once the peer has served, so that the flag does not also apply to a later outage. */
+    /**
+     * Disarms {@code --accept-loss} once the peer has served, so that the flag does not also apply to a later outage.
+     */
     public void disarm() {
         accepted = false;
     }
 
     /**
-     * Runs unsafe recovery if it was requested and its timeout has expired. Call at startup and on every tick. The timeout restarts whenever this peer or a connected one is serving.
+     * Runs unsafe recovery if it was requested and its timeout has expired. Call at startup and on every tick. The
+     * timeout restarts whenever this peer or a connected one is serving.
      *
      * @param serving whether this peer is serving
      */

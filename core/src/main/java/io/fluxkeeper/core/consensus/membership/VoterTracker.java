@@ -33,10 +33,16 @@ public final class VoterTracker {
         /** Persists the membership state, then sends it to all connected peers. */
         void persistMembership(PersistedMembership memory);
 
-        /** Called when this data directory turns out to be cloned or rolled back: peer {@code by} remembers a boot of this peer that the directory has no record of. */
+        /**
+         * Called when this data directory turns out to be cloned or rolled back: peer {@code by} remembers a boot of
+         * this peer that the directory has no record of.
+         */
         void onRollbackDetected(PeerId by);
 
-        /** Called when this peer abandons a configuration forced by unsafe recovery, because the configuration reported by peer {@code to} takes precedence. */
+        /**
+         * Called when this peer abandons a configuration forced by unsafe recovery, because the configuration reported
+         * by peer {@code to} takes precedence.
+         */
         void onForcedConfigOverruled(PeerId to);
     }
 
@@ -129,7 +135,10 @@ public final class VoterTracker {
         change(persisted.withMemberList(), callbacks);
     }
 
-    /** Whether the tree has a member list that consensus has not received yet. The replica passes the list on after startup. */
+    /**
+     * Whether the tree has a member list that consensus has not received yet. The replica passes the list on after
+     * startup.
+     */
     boolean awaitsMemberList() {
         return persisted.hasMemberList() && !ensemble.hasMemberList();
     }
@@ -145,7 +154,8 @@ public final class VoterTracker {
     }
 
     /**
-     * Builds the {@link MembershipState} to send to a peer. All peers get the same message, except for the field that holds the receiver's last known boot.
+     * Builds the {@link MembershipState} to send to a peer. All peers get the same message, except for the field that
+     * holds the receiver's last known boot.
      */
     public MembershipState stateFor(
             PeerId peer, boolean votes, long promised, boolean serves, LogPosition position, boolean acceptsLoss) {

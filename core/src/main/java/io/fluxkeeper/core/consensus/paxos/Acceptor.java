@@ -19,9 +19,10 @@ final class Acceptor {
     }
 
     /**
-     * Phase 1b: promises the candidate's ballot if allowed. A non-voting peer does not promise, because it may have forgotten its earlier promises. A peer with a
-     * live leader does not promise either, except in a leader transfer. Without this second rule, a candidate that can
-     * reach the followers but not the leader would depose the leader again and again.
+     * Phase 1b: promises the candidate's ballot if allowed. A non-voting peer does not promise, because it may have
+     * forgotten its earlier promises. A peer with a live leader does not promise either, except in a leader transfer.
+     * Without this second rule, a candidate that can reach the followers but not the leader would depose the leader
+     * again and again.
      *
      * @return whether this peer has promised the ballot
      */

@@ -7,7 +7,8 @@ import io.fluxkeeper.core.PeerId;
  * across restarts: it makes its own promise durable before it sends the ballot, and always picks a ballot above its
  * promise.
  *
- * @param number {@code round << 8 | proposer}; 0 is below all ballots. This number takes the place of the epoch in statuses and requests
+ * @param number {@code round << 8 | proposer}; 0 is below all ballots. This number takes the place of the epoch in
+ *     statuses and requests
  */
 public record Ballot(long number) implements Comparable<Ballot> {
     static final Ballot NONE = new Ballot(0);

@@ -25,7 +25,8 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     private final Learner learner;
 
     /**
-     * Heartbeats that arrived before their sender's voting configuration. They are handled later, because the sender's configuration determines whether this peer may follow the sender.
+     * Heartbeats that arrived before their sender's voting configuration. They are handled later, because the sender's
+     * configuration determines whether this peer may follow the sender.
      */
     private final Map<PeerId, PaxosMessage.Heartbeat> deferredHeartbeats = new TreeMap<>();
 
@@ -85,7 +86,10 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         }
     }
 
-    /** Responds to a candidate's Prepare (Paxos phase 1b). After promising a new ballot, this peer leaves its role and gives the candidate time to become the leader. */
+    /**
+     * Responds to a candidate's Prepare (Paxos phase 1b). After promising a new ballot, this peer leaves its role and
+     * gives the candidate time to become the leader.
+     */
     private void prepare(PeerId from, PaxosMessage.Prepare prepare) {
         boolean isNew = prepare.ballot().isAbove(peer.log.promised());
         if (!acceptor.promise(from, prepare, current().hasLiveLeader())) {
@@ -102,7 +106,8 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     }
 
     /**
-     * Handles a heartbeat from an elected leader. This peer follows the sender only if the sender's ballot is at least as high as this peer's promise.
+     * Handles a heartbeat from an elected leader. This peer follows the sender only if the sender's ballot is at least
+     * as high as this peer's promise.
      */
     private void heartbeat(PeerId from, PaxosMessage.Heartbeat heartbeat) {
         Boolean mayLead = peer.mayLead(from);

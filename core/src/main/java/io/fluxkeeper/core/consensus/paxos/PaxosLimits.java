@@ -5,9 +5,12 @@ import io.fluxkeeper.core.Require;
 /**
  * Multi-Paxos's size limits.
  *
- * @param windowBytes the maximum number of unacknowledged bytes in flight to one follower; further values wait at the leader
- * @param messageBytesMax the maximum size of the values in one message, so that the message fits in a frame; a larger value is sent alone
- * @param diffBytesMax a follower that lags by more than this many bytes gets a snapshot, unless it has just installed one
+ * @param windowBytes the maximum number of unacknowledged bytes in flight to one follower; further values wait at the
+ *     leader
+ * @param messageBytesMax the maximum size of the values in one message, so that the message fits in a frame; a larger
+ *     value is sent alone
+ * @param diffBytesMax a follower that lags by more than this many bytes gets a snapshot, unless it has just installed
+ *     one
  * @param historyEntriesKept the number of checkpointed entries that stay in memory for lagging peers
  * @param historyBytesKept the maximum size of those entries
  * @param historyBytesPinnedMax the log size at which a snapshot transfer is aborted

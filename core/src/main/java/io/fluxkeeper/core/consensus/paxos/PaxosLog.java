@@ -214,7 +214,10 @@ final class PaxosLog implements BroadcastLog {
         return runEnd;
     }
 
-    /** The highest slot up to which every slot is decided or accepted under the current ballot, counting only slots that are durable on this peer's disk. */
+    /**
+     * The highest slot up to which every slot is decided or accepted under the current ballot, counting only slots that
+     * are durable on this peer's disk.
+     */
     Zxid durableRunEnd() {
         Zxid first = durability.firstSlotNotDurable();
         return first == null || first.isAfter(runEnd) ? runEnd : AcceptedTail.previous(first);

@@ -123,7 +123,8 @@ public sealed interface PaxosMessage extends PeerMessage {
      * Phase 1a: asks for a promise for all slots, and for the values accepted from slot {@code from} on. Sent again for
      * each further page.
      *
-     * @param takeOver whether this is a leader transfer, so that the receiver promises even if its current leader is still alive
+     * @param takeOver whether this is a leader transfer, so that the receiver promises even if its current leader is
+     *     still alive
      */
     record Prepare(Ballot ballot, Zxid from, boolean takeOver) implements PaxosMessage {
         @Override

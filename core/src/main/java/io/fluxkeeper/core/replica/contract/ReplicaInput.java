@@ -229,7 +229,8 @@ public sealed interface ReplicaInput {
      * A connection with a peer of another ensemble was rejected.
      *
      * @param claims whether the remote peer considers this peer a member of the other ensemble. True if the remote peer
-     *     opened the connection and is not in this peer's configuration
+     *     opened the connection and is not in this peer's configuration. If this peer has data and uses TLS, the remote
+     *     peer's certificate must also match its address
      */
     record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
         @Override

@@ -46,7 +46,7 @@ public final class LeaderSequencer {
     private static final ProposalRejection TRANSFER = new ProposalRejection(
             ErrorCode.TOO_BUSY,
             0,
-            "writes are throttled while a peer receives a snapshot; nothing was applied, try again" + " later");
+            "writes are throttled while a peer receives a snapshot; nothing was applied, try again later");
     private static final ProposalRejection DISK_FULL = new ProposalRejection(
             ErrorCode.DISK_FULL,
             0,

@@ -68,8 +68,7 @@ final class HandoverCommand extends ServiceCommand {
         if (to != null && !to.equals(leader)) {
             environment()
                     .console()
-                    .printError(
-                            "peer " + to + " was not ready to take over in time, so another peer" + " became leader");
+                    .printError("peer " + to + " was not ready to take over in time, so another peer became leader");
             return Cli.REFUSED;
         }
         return Cli.OK;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
         name = "users",
         sortOptions = false,
         description = {
-            "Lists, adds, changes or removes the ensemble's users. Requires operator access" + " (--token-file).",
+            "Lists, adds, changes or removes the ensemble's users. Requires operator access (--token-file).",
             ""
         },
         footer = {

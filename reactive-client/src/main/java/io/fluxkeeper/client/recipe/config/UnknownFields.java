@@ -27,7 +27,9 @@ final class UnknownFields {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    /** The maximum number of array elements that {@link #findStoredElement} examines, because it runs on the event loop. */
+    /**
+     * The maximum number of array elements that {@link #findStoredElement} examines, because it runs on the event loop.
+     */
     private static final int SEARCH_MAX = 1_000;
 
     private final boolean dropsAliases;

@@ -34,7 +34,7 @@ public final class Group {
         return Mono.from(Arguments.checked(() -> {
             if (client.sessionTimeout().isZero()) {
                 throw new IllegalArgumentException(
-                        "a group member needs a session, but this client was built" + " withoutSession()");
+                        "a group member needs a session, but this client was built withoutSession()");
             }
             ZnodePath member = path.child(name);
             if (name.isEmpty() || name.indexOf('/') >= 0) {

@@ -124,7 +124,7 @@ public final class Partitions {
     public Flux<PartitionEvent> join(FluxkeeperClient client, Worker worker) {
         if (client.sessionTimeout().isZero()) {
             return Flux.error(new IllegalArgumentException(
-                    "a partition worker needs a session, but this client was" + " built withoutSession()"));
+                    "a partition worker needs a session, but this client was built withoutSession()"));
         }
 
         return RetryPolicy.acrossSessions(client, this, (session, id) -> prepare(session))

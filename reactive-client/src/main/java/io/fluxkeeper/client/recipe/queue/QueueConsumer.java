@@ -156,7 +156,8 @@ final class QueueConsumer {
     }
 
     /**
-     * Atomically moves an element whose delay has expired to the ready queue. Does nothing if another consumer was faster.
+     * Atomically moves an element whose delay has expired to the ready queue. Does nothing if another consumer was
+     * faster.
      */
     private Mono<Void> makeReady(FluxkeeperClient session, String name) {
         String delayedPath = layout.delayed().child(name).value();

@@ -192,7 +192,7 @@ public final class SharedQueue<T> {
         }
         if (client.sessionTimeout().isZero()) {
             return Flux.error(new IllegalArgumentException(
-                    "a queue consumer needs a session, but this client was" + " built withoutSession()"));
+                    "a queue consumer needs a session, but this client was built withoutSession()"));
         }
         return Flux.defer(() -> {
             QueueConsumer consumer = new QueueConsumer(client, layout, this::prepare, attempts);

@@ -115,7 +115,7 @@ final class EnsembleConversion {
             if (ServerLine.isWildcard(server.quorum())) {
                 target.note(
                         "server." + server.id(),
-                        "set FLUXKEEPER_HOST to the name by which the other peers reach" + " this server");
+                        "set FLUXKEEPER_HOST to the name by which the other peers reach this server");
             }
             if (server.observer()) {
                 target.note(

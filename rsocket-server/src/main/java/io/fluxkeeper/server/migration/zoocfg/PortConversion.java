@@ -128,7 +128,7 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
             address = new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), address.port());
             target.note(
                     "admin.forceHttps",
-                    "probes and /metrics never require TLS, so the admin port listens only" + " on this machine");
+                    "probes and /metrics never require TLS, so the admin port listens only on this machine");
         }
         target.set(ConfigKey.ADMIN, address);
         target.note(

@@ -17,7 +17,7 @@ final class RemainingKeys {
             new KeyRule(
                     "DigestAuthenticationProvider.enabled",
                     "true",
-                    "digest authentication cannot be disabled; remove the key once no ACL has a digest" + " entry"),
+                    "digest authentication cannot be disabled; remove the key once no ACL has a digest entry"),
             new KeyRule(
                     "DigestAuthenticationProvider.digestAlg",
                     "SHA-?1?",
@@ -45,7 +45,7 @@ final class RemainingKeys {
                             + " convert again"),
             explained(
                     "requireClientAuthScheme",
-                    "ZooKeeper ignores this key and admits all clients; to require SASL, set" + " access.required"),
+                    "ZooKeeper ignores this key and admits all clients; to require SASL, set access.required"),
             explained("autopurge.*", "not needed; old files are deleted automatically"),
             explained(
                     "snap* serializeLastProcessedZxid.enabled",
@@ -72,7 +72,7 @@ final class RemainingKeys {
                     "not needed; requests are limited by memory budgets and mailbox.clientInputsMax"),
             explained(
                     "connection* clientPortListenBacklog outstandingHandshake.limit netty.server.*",
-                    "not converted; connections are limited by memory and limits.connectionsMax, not by" + " rate"),
+                    "not converted; connections are limited by memory and limits.connectionsMax, not by rate"),
             explained("maxResponseCacheSize maxGetChildrenResponseCacheSize", "not needed; there is no response cache"),
             explained(
                     "watchManagerName watcherClean* maxInProcessingDeadWatchers bitHashCacheSize",

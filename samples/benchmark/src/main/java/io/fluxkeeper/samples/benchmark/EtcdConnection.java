@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.Mono;
 
-/** A connection to etcd's gRPC API. The field numbers are those of etcd's {@code rpc.proto} and {@code v3lock.proto}. */
+/**
+ * A connection to etcd's gRPC API. The field numbers are those of etcd's {@code rpc.proto} and {@code v3lock.proto}.
+ */
 final class EtcdConnection implements LoadConnection {
     private static final String KV = "/etcdserverpb.KV/";
     private static final String LOCK = "/v3lockpb.Lock/";

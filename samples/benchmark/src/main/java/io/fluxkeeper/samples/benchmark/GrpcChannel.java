@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 
-/** Unary gRPC calls over one plaintext HTTP/2 connection. Each response's status is checked and its message discarded. */
+/**
+ * Unary gRPC calls over one plaintext HTTP/2 connection. Each response's status is checked and its message discarded.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the stream, which fails the call
 final class GrpcChannel {
     private static final EventLoopGroup LOOPS = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());

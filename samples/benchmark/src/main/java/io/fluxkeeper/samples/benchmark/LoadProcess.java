@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A child process that generates load on one ensemble with one client library. An input line holds either the options
- * of the next workload, or the length of a round in milliseconds; each is answered by one result line. The process exits
- * at the end of its input, so it never outlives its parent.
+ * of the next workload, or the length of a round in milliseconds; each is answered by one result line. The process
+ * exits at the end of its input, so it never outlives its parent.
  */
 public final class LoadProcess {
     /** The prefix of every result line. */

@@ -20,7 +20,9 @@ import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** A connection of the official ZooKeeper client. Curator opens it and provides the lock; other requests bypass Curator. */
+/**
+ * A connection of the official ZooKeeper client. Curator opens it and provides the lock; other requests bypass Curator.
+ */
 final class ZooKeeperConnection implements LoadConnection {
     private static final int ANY_VERSION = -1;
 

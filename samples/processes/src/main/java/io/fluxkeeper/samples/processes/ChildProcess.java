@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A child process. Its output is read continuously, since a full pipe would block it, and the last lines are kept for error
- * messages. If the sample runs with {@code java -Dlogs=DIRECTORY}, the full output goes to a file there.
+ * A child process. Its output is read continuously, since a full pipe would block it, and the last lines are kept for
+ * error messages. If the sample runs with {@code java -Dlogs=DIRECTORY}, the full output goes to a file there.
  */
 public final class ChildProcess {
     private static final int LINES_KEPT_MAX = 20;
