@@ -287,7 +287,7 @@ class ConsoleRoutesTest {
         "405, GET and PUT, DELETE, /acl",
         "404, does not exist, GET, /count?path=/absent",
         "404, does not exist, GET, /children?path=/absent",
-        "400, after must be, GET, /count?path=/zookeeper&after=/a",
+        "400, must be a path below /zookeeper, GET, /count?path=/zookeeper&after=/a",
         "400, id parameter, GET, /connection",
         "404, not open, GET, /connection?id=999999999",
         "400, user name, POST, /users",
