@@ -189,7 +189,12 @@ class OverfilledDirectoryIT {
 
     @Test
     void survivesBeingFilledWithLongAcls() throws IOException {
-        FluxkeeperClient filler = peer.connect();
+        FluxkeeperClient filler = FluxkeeperClient.builder()
+                .addresses(peer.clientAddress)
+                .withoutSession()
+                .requestTimeout(PATIENCE)
+                .connect()
+                .block(PATIENCE);
         filler.raw().create("/team", null).block(PATIENCE);
         fill(
                 170,
