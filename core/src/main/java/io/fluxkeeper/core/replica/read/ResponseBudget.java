@@ -267,6 +267,7 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     @Override
     public void connectionClosed(long connection) {
+        scans.connectionClosed(connection);
         ConnectionAccount account = connections.remove(connection);
         if (account != null) {
             add(account, -account.bytes);

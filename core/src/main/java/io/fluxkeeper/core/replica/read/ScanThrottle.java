@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits how many znodes one connection can make the replica scan per tick. This covers costly reads with a small
+ * Limits how many znodes connections can make the replica scan per tick. This covers costly reads with a small
  * reply: descendant counts, and listings that turn out too large. Reads with a large reply are already paced by how
  * fast the client reads them.
  */
 final class ScanThrottle {
     /** The number of znodes that one connection may scan per tick. Scanning this many takes a few milliseconds. */
     static final int ZNODES_PER_TICK = 20_000;
+
+    /** The average number of znodes per tick for all connections together. The scanning connections share it equally. */
+    static final int TOTAL_ZNODES_PER_TICK = 40_000;
 
     /** A read that was aborted at a size limit counts as a scan of this many znodes. */
     static final int ABANDONED_SCAN_ZNODES = 10_000;
@@ -60,6 +63,10 @@ final class ScanThrottle {
         return znode != null && znode.numChildren() == 0;
     }
 
+    void connectionClosed(long connection) {
+        scannedByConnection.remove(connection);
+    }
+
     boolean isThrottled(long connection) {
         return !scannedByConnection.isEmpty() && scannedByConnection.getOrDefault(connection, 0) >= ZNODES_PER_TICK;
     }
@@ -76,7 +83,8 @@ final class ScanThrottle {
         }
         List<Long> throttled =
                 scannedByConnection.keySet().stream().filter(this::isThrottled).toList();
-        scannedByConnection.replaceAll((connection, znodes) -> znodes - ZNODES_PER_TICK);
+        int share = Math.max(1, Math.min(ZNODES_PER_TICK, TOTAL_ZNODES_PER_TICK / scannedByConnection.size()));
+        scannedByConnection.replaceAll((connection, znodes) -> znodes - share);
         scannedByConnection.values().removeIf(znodes -> znodes <= 0);
         return throttled;
     }

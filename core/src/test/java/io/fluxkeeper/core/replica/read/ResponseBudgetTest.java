@@ -289,6 +289,28 @@ class ResponseBudgetTest {
     }
 
     @Test
+    void connectionsShareTheTotalScanAllowanceUntilTheyClose() {
+        for (int i = 0; i < 600; i++) {
+            create(SMALL.child(i + "n".repeat(2_000)), 0);
+        }
+        ClientRequest list = new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE);
+        for (int connection = 1; connection <= 20; connection++) {
+            for (int i = 0; i < 30; i++) {
+                ask(connection, connection + "/" + i, list);
+            }
+        }
+
+        peer.forgetEffects();
+        assertThat(peer.ticks(10).asked(ReplicaEffect.Reply.class))
+                .hasSize(10 * ScanThrottle.TOTAL_ZNODES_PER_TICK / ScanThrottle.ABANDONED_SCAN_ZNODES);
+
+        IntStream.rangeClosed(2, 20).forEach(connection -> peer.drain(new ReplicaInput.ConnectionClosed(connection)));
+        peer.forgetEffects();
+        assertThat(peer.ticks(10).asked(ReplicaEffect.Reply.class))
+                .hasSize(10 * ScanThrottle.ZNODES_PER_TICK / ScanThrottle.ABANDONED_SCAN_ZNODES);
+    }
+
+    @Test
     void readsWaitingForAZxidAreLimitedPerConnectionAndDroppedOnClose() {
         ClientRequest never = new ClientRequest.Exists(SMALL, new ReadStamp(null, 0, Zxid.of(1_000, 1)));
         int max = ReplicaConfig.Bounds.DEFAULT.waitingReadsMax();
