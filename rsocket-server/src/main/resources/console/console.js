@@ -111,7 +111,8 @@ async function listen() {
 
 function onChange(event) {
   showConnection("live", "live");
-  if (event.type === "BEGIN" || event.type === "RESET") {
+  // A znode that is created between RESET and EXACT may arrive only as PRESENT, so reload at both.
+  if (["BEGIN", "RESET", "EXACT"].includes(event.type)) {
     tree.reload();
     znode.scheduleReload();
   } else if (event.path && event.type !== "PRESENT") {
