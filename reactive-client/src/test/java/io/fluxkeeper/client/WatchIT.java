@@ -127,6 +127,21 @@ class WatchIT {
     }
 
     @Test
+    void watchThatHasNotBegunStillPrecedesLaterWritesAfterAReconnect() {
+        FluxkeeperClient client = scene.connect();
+        client.watch("/a").subscribe();
+        server.expect(Watch.class);
+        client.raw().set("/a", null).onErrorComplete().subscribe();
+        server.expect(ClientRequest.SetData.class);
+
+        server.drop();
+        other.expect(OpenSession.class).reply(opened(zxid(5), 0, 10));
+
+        assertThat(other.expect(Watch.class).request.from()).isNull();
+        other.expect(ClientRequest.SetData.class).reply(ClientFixture.dataSet(6));
+    }
+
+    @Test
     void idleWatchResumesFromItsStartPositionOrLastBookmark() {
         FluxkeeperClient client = scene.connect();
         client.watch("/a").subscribe();

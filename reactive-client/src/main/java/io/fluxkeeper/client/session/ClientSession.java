@@ -402,9 +402,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         if (opened != null && isNew) {
             events.opened(opened.session());
         }
+        // A watch that has not begun has no position yet, so it would miss the effects of writes sent ahead of it.
+        watches.stream().filter(watch -> !watch.hasBegun()).toList().forEach(watch -> watch.attached(attached));
         writes.attached(opened == null ? Integer.MAX_VALUE : opened.windowMax());
         reads.attached();
-        List.copyOf(watches).forEach(watch -> watch.attached(attached));
+        watches.stream().filter(WatchSubscription::hasBegun).toList().forEach(watch -> watch.attached(attached));
         Opening done = opening;
         if (done != null) {
             opening = null;
