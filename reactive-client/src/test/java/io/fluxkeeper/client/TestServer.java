@@ -46,6 +46,7 @@ final class TestServer implements AutoCloseable {
 
     private final List<RSocket> connections = new CopyOnWriteArrayList<>();
     private volatile @Nullable String dataMimeType;
+    private volatile boolean listening;
     private @Nullable CloseableChannel channel;
     private int port;
 
@@ -57,9 +58,14 @@ final class TestServer implements AutoCloseable {
 
     /** Starts accepting connections. After a restart it uses the same port as before. */
     void listen() {
+        listening = true;
         channel = RSocketServer.create((setup, sending) -> {
                     dataMimeType = setup.dataMimeType();
                     connections.add(sending);
+                    // stop() misses a connection that was accepted before it, but whose SETUP frame arrives after it.
+                    if (!listening) {
+                        sending.dispose();
+                    }
                     return Mono.just(new Script(connections.size()));
                 })
                 .bindNow(TcpServerTransport.create("127.0.0.1", port));
@@ -86,6 +92,7 @@ final class TestServer implements AutoCloseable {
 
     /** Closes all connections and stops listening. */
     void stop() {
+        listening = false;
         if (channel != null) {
             channel.dispose();
             channel.onClose().block();
