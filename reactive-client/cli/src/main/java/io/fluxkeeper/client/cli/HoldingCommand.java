@@ -53,6 +53,7 @@ abstract class HoldingCommand extends ServiceCommand {
             index = "1",
             arity = "1..*",
             paramLabel = "COMMAND",
+            preprocessor = ProgramArguments.class,
             description = "The program to run, with its arguments. Put -- before the program name.")
     private List<String> command = new ArrayList<>();
 
