@@ -34,6 +34,7 @@ final class PreviousValue {
         if (why != null) {
             return Refused.at(zxid, ErrorCode.NO_AUTH, path, why);
         }
+        // The message is stored in the replicated reply table, so changing it requires a new semantics version.
         return znode.dataLength() <= Previous.BYTES_MAX
                 ? null
                 : Refused.at(

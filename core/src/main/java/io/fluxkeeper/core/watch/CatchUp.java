@@ -235,8 +235,8 @@ final class CatchUp {
     /**
      * Sends the block's matching changes after the cursor's position.
      *
-     * @return false if reading stopped early, because demand or send budget ran out or because a change requires a
-     *     reset
+     * @return true if the block is finished or the work budget is spent; false if the next change cannot be sent,
+     *     because it requires a reset or because demand or send budget ran out
      */
     private boolean read(BlockReader block, int historyBefore) {
         int history = historyBefore;

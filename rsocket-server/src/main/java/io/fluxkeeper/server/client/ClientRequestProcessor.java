@@ -10,6 +10,7 @@ import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.FrontConnection;
+import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
 import io.netty.buffer.ByteBuf;
@@ -153,9 +154,7 @@ final class ClientRequestProcessor {
                 return authenticateUser(pending, authenticate);
             }
             if (!connection.identities.authenticate(authenticate.scheme(), authenticate.proof())) {
-                return rejectCredential("authentication failed for the scheme " + authenticate.scheme()
-                        + "; use the scheme 'user' or 'digest' with NAME:PASSWORD,"
-                        + " or the scheme 'super' with this peer's operator token");
+                return rejectCredential(Identities.failureMessage(authenticate.scheme()));
             }
         }
         ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();

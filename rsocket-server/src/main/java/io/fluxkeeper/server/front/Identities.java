@@ -70,6 +70,17 @@ public final class Identities {
         return valid;
     }
 
+    /** Tells a client what to check after {@link #authenticate} has failed. */
+    public static String failureMessage(String scheme) {
+        if (scheme.equals(Identity.SUPER.scheme())) {
+            return "wrong operator token; each peer has its own, so connect only to the peer whose data directory holds your "
+                    + Operators.TOKEN_FILE;
+        }
+        return "authentication failed for the scheme " + scheme
+                + "; use the scheme 'user' or 'digest' with NAME:PASSWORD,"
+                + " or the scheme 'super' with this peer's operator token";
+    }
+
     /**
      * Adds an identity that the protocol has authenticated itself, for example by SASL.
      *

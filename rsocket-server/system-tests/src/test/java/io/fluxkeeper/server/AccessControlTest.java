@@ -256,7 +256,7 @@ class AccessControlTest {
     void wrongOperatorTokenClosesTheConnectionWithAReason() {
         assertThatThrownBy(() -> peer.client("super", "guess"))
                 .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("operator token");
+                .hasMessageContaining("wrong operator token; each peer has its own");
     }
 
     @Test

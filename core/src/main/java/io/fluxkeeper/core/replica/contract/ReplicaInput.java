@@ -228,9 +228,8 @@ public sealed interface ReplicaInput {
     /**
      * A connection with a peer of another ensemble was rejected.
      *
-     * @param claims whether the remote peer considers this peer a member of the other ensemble. True if the remote peer
-     *     opened the connection and is not in this peer's configuration. If this peer has data and uses TLS, the remote
-     *     peer's certificate must also match its address
+     * @param claims whether that ensemble counts this peer as a member, which is inferred when a non-member dials in.
+     *     A peer that has data and uses TLS believes this only if the caller's certificate matches the caller's address
      */
     record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
         @Override

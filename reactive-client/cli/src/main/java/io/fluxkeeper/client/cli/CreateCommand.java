@@ -21,6 +21,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 
 @Command(
         name = "create",
@@ -170,12 +172,18 @@ final class CreateCommand extends ServiceCommand {
 
     /** Keeps the session, and thus the ephemeral znode, alive until interrupted. */
     private int hold(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
-        environment().console().out().flush();
-        SessionState last = service.awaitEnd(client.sessionStates().last());
+        Console console = environment().console();
+        console.out().flush();
+        Disposable notice = Mono.delay(console.noticeDelay())
+                .subscribe(late -> console.printError("keeping the ephemeral znode until this command is interrupted"));
+        SessionState last;
+        try {
+            last = service.awaitEnd(client.sessionStates().last());
+        } finally {
+            notice.dispose();
+        }
         String how = last instanceof SessionState.Expired ? "EXPIRED" : "CLOSED";
-        environment()
-                .console()
-                .printError("SESSION_EXPIRED: the session has ended (" + how + "), so the ephemeral znode is deleted");
+        console.printError("SESSION_EXPIRED: the session has ended (" + how + "), so the ephemeral znode is deleted");
         return Cli.REFUSED;
     }
 

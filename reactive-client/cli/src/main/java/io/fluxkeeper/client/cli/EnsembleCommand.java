@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the members of the ensemble, or changes them without a restart.",
             "Start each new peer, before or after this command, with all members listed in its --ensemble option.",
-            "Shows the progress of a change until it is complete; Ctrl-C does not cancel the change.",
+            "Shows the progress of a change until it is committed; Ctrl-C does not cancel the change.",
+            "A replaced peer may still be copying the data then.",
             ""
         })
 final class EnsembleCommand extends ServiceCommand {

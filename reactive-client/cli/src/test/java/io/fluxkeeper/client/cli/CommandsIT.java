@@ -275,12 +275,19 @@ class CommandsIT {
     void ephemeralZnodeIsHeldUntilAnInterruptClosesTheSession() throws Exception {
         createAnswers("/me");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(out, true, StandardCharsets.UTF_8);
-        FutureTask<Integer> command = new FutureTask<>(
-                () -> Cli.run(atPeer("create", "-e", "/me"), System.in, printed, System.err, new AtomicBoolean()));
+        FutureTask<Integer> command = new FutureTask<>(() -> Cli.run(
+                atPeer("create", "-e", "/me"),
+                System.in,
+                printed,
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                new AtomicBoolean()));
         Thread thread = new Thread(command, "command");
         thread.start();
         await().until(() -> out.toString(StandardCharsets.UTF_8).equals("/me\n"));
+        await().untilAsserted(() -> assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("keeping the ephemeral znode until this command is interrupted"));
         assertThat(command.isDone()).isFalse();
         assertThat(peer.received(ClientRequest.CloseSession.class)).isEmpty();
 
