@@ -2,6 +2,8 @@ package io.fluxkeeper.server.front;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundInvoker;
+import io.netty.handler.ssl.SslHandler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -108,6 +110,13 @@ public final class PartialFrameBudget {
             return closed;
         }
 
+        /** Makes the connection's decoder process its buffered bytes, although no new input has arrived. */
+        public void runDecoder() {
+            // Start after the TLS handler, which would not pass an empty read on.
+            ChannelInboundInvoker tls = channel.pipeline().context(SslHandler.class);
+            (tls == null ? channel.pipeline() : tls).fireChannelRead(Unpooled.EMPTY_BUFFER);
+        }
+
         /** Evicts this connection. Called on the event loop of the connection that needs the memory. */
         private void requestEviction(long frameNumber) {
             if (channel.eventLoop().inEventLoop()) {
@@ -127,7 +136,7 @@ public final class PartialFrameBudget {
             if (frame == frameNumber) {
                 // Close the connection only if the same frame is still incomplete.
                 close("this peer is out of memory for incomplete frames, and this connection's frame is the oldest");
-                channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER); // lets the decoder discard its buffer
+                runDecoder(); // lets the decoder discard its buffer
             }
         }
     }

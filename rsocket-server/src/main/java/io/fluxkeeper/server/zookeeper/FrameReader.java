@@ -3,7 +3,6 @@ package io.fluxkeeper.server.zookeeper;
 import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.fluxkeeper.server.tls.PortTls;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
@@ -38,18 +37,13 @@ final class FrameReader extends ByteToMessageDecoder {
     private final int bytesMax;
     private final Gate gate;
     private final PartialFrameBudget.FrameAccount unfinished;
+    private final SocketReads socket = new SocketReads();
     private @Nullable ChannelHandlerContext context;
     private boolean firstFrameRead;
     private boolean reading;
 
     /** Whether a complete frame is buffered because the {@link Gate} has not admitted it yet. */
     private boolean frameWaiting;
-
-    /**
-     * Whether the client has half-closed the connection and Netty is delivering the remaining input. Reading must not
-     * be paused from then on, because Netty cannot resume reading from a half-closed connection.
-     */
-    private boolean readingToEnd;
 
     /** Whether the client has closed its side and all input has been read. */
     private boolean inputShutdown;
@@ -69,14 +63,11 @@ final class FrameReader extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
+        added.pipeline().addFirst(socket);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-        if (message != Unpooled.EMPTY_BUFFER && !ctx.channel().config().isAutoRead()) {
-            readingToEnd = true; // input arrived with auto-read off, so the client has half-closed
-            ctx.channel().config().setAutoRead(true);
-        }
         reading = true;
         frameWaiting = false;
         try {
@@ -104,16 +95,15 @@ final class FrameReader extends ByteToMessageDecoder {
     /** Pauses or resumes reading from the socket. */
     void autoRead(boolean wanted) {
         ChannelHandlerContext ctx = context;
-        if (!readingToEnd && ctx != null) {
-            ctx.channel().config().setAutoRead(wanted);
+        if (ctx != null) {
+            socket.setAutoRead(ctx.channel(), wanted);
         }
     }
 
     /** Asks the {@link Gate} again whether the waiting frame may be passed on. */
     void resume() {
-        ChannelHandlerContext ctx = context;
-        if (frameWaiting && !reading && ctx != null) {
-            ctx.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER);
+        if (frameWaiting && !reading) {
+            unfinished.runDecoder();
         }
     }
 
@@ -169,7 +159,6 @@ final class FrameReader extends ByteToMessageDecoder {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ChannelInputShutdownEvent.INSTANCE) {
-            readingToEnd = true;
             inputShutdown = true;
             reportEndOfInput();
         } else if (event != ChannelInputShutdownReadComplete.INSTANCE) {

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,25 @@ class FrameReaderTest {
         reader.resume();
         assertThat(read()).containsExactly(3, 4);
         assertThat(told).containsExactly("over");
+    }
+
+    @Test
+    void pausedConnectionRequestsNoMoreInput() {
+        AtomicInteger reads = new AtomicInteger();
+        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void read(ChannelHandlerContext context) {
+                reads.incrementAndGet();
+            }
+        });
+
+        channel.pipeline().fireChannelRead(frames(1));
+        reader.autoRead(false);
+        channel.pipeline().fireChannelReadComplete();
+        assertThat(reads).hasValue(0);
+
+        reader.autoRead(true);
+        assertThat(reads).hasValue(1);
     }
 
     @Test
