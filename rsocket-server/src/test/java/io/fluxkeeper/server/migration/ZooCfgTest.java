@@ -284,6 +284,23 @@ class ZooCfgTest {
     }
 
     @Test
+    void suggestedCommandsUseTheOperatorTokenIfSaslIsRequired() throws IOException {
+        List<String> lines = converted("""
+                clientPort=2181
+                dataDir=/data
+                sessionRequireClientSASLAuth=true
+                server.1=zoo1:2888:3888
+                server.2=zoo2:2888:3888:observer
+                """);
+
+        assertThat(lines)
+                .filteredOn(line -> line.matches(".*`fluxkeeper (settings|ensemble) .*"))
+                .hasSize(2)
+                .allMatch(line -> line.contains(" --token-file DATA/operator.token"));
+        assertThat(lines).anyMatch(line -> line.contains("add sasl:super to access.super"));
+    }
+
+    @Test
     void suggestedCommandsHaveTheOptionsThatTheyNeed() throws IOException {
         List<String> lines = converted("""
                 secureClientPort=2281

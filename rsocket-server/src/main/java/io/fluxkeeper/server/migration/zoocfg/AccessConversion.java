@@ -66,6 +66,10 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
                     jaas == null ? null : jaas.replaceFirst("^=?(file:(//)?)?", ""),
                     SourceSettings.JAAS,
                     "jaas.conf");
+            target.note(
+                    "SASL",
+                    "the user super does not match other users' ACL entries; to exempt it from all ACLs,"
+                            + " add sasl:super to access.super");
         }
         for (ConfigKey<Boolean> key : List.of(ConfigKey.REMOVE_HOST, ConfigKey.REMOVE_REALM)) {
             if (source.flag(key.name())) {
@@ -87,7 +91,7 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
                 target.note(
                         name,
                         "left out of access.super, because this super user could then connect without "
-                                + String.join(" or ", required));
+                                + String.join(" or ", required) + "; use operator.token instead");
             }
         });
         if (!operators.isEmpty()) {

@@ -62,12 +62,13 @@ final class ConvertedConfig {
         }
     }
 
-    /** Formats a client command to suggest in a comment. Adds TLS options if the keys set so far require TLS. */
+    /** Formats a client command to suggest in a comment. Adds the options that the keys set so far require. */
     String command(String arguments) {
         String certificate = isRequired(ConfigKey.TLS_CLIENT_CERTIFICATES) ? " --cert FILE" : "";
         // --server-name is needed because the native port listens on loopback, which certificates rarely list.
         String tls = isRequired(ConfigKey.TLS_CLIENTS) ? " --ca FILE" + certificate + " --server-name NAME" : "";
-        return "`fluxkeeper " + arguments + tls + "`";
+        String token = values.containsKey(ConfigKey.REQUIRED) ? " --token-file DATA/operator.token" : "";
+        return "`fluxkeeper " + arguments + token + tls + "`";
     }
 
     private boolean isRequired(ConfigKey<?> key) {

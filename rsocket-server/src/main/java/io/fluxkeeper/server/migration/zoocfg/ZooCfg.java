@@ -61,7 +61,9 @@ public final class ZooCfg {
             target.note("dataLogDir", "to keep the journal on its own disk, set journal.directory");
         }
         TlsConversion tls = new TlsConversion(source, target);
-        tls.convertClients(); // must run first: the commands suggested in later notes need the TLS settings
+        // These two must run first: the commands suggested in later notes depend on the TLS and access settings.
+        tls.convertClients();
+        new AccessConversion(source, target).convert();
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id);
         ensemble.convert();
         new PortConversion(source, target).convert(ensemble.clientAddress());
@@ -69,7 +71,6 @@ public final class ZooCfg {
         if (ensemble.hasPeerPort()) {
             tls.convertPeers();
         }
-        new AccessConversion(source, target).convert();
         sessions(source, target);
         RemainingKeys.report(source, target);
         return target.lines();
