@@ -19,12 +19,12 @@ storage:
   size: 10Gi
   className: ""
 
-# More keys of the peer's configuration file, nested, such as {access: {required: user}}.
+# More keys of the peer's configuration file, nested, such as {access: {required: user, super: ["user:anna"]}}.
 config: {}
 # Keep this longer than config.shutdownTimeout: a stopping leader first transfers leadership.
 terminationGracePeriodSeconds: 30
 
-# Port 2181, for ZooKeeper clients.
+# Port 2181, for ZooKeeper clients. With tls.secretName, it is the secure port.
 zookeeper:
   enabled: true
 

@@ -11,6 +11,11 @@
     {{- fail (printf "config.%s must not be set: the chart manages it (see values.yaml and kubernetes.md)" .) }}
   {{- end }}
 {{- end }}
+{{- range list "secureClientPort" "secureClientPortAddress" "clientPortAddress" }}
+  {{- if hasKey (get $config "zookeeper" | default dict) . }}
+    {{- fail (printf "config.zookeeper.%s must not be set: ZooKeeper clients use port 2181, with TLS if tls.secretName is set" .) }}
+  {{- end }}
+{{- end }}
 {{- if regexMatch "-Xm[sx]|(Max|Initial)HeapSize|MaxRAM|MaxDirectMemorySize" .Values.jvmOptions }}
   {{- fail "jvmOptions must not size the memory: set memoryMiB, which also sets the container's limit" }}
 {{- end }}

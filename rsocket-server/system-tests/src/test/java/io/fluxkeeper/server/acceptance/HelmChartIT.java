@@ -66,6 +66,8 @@ class HelmChartIT extends Installation {
             backup.schedule=daily                       | schedule
             config.acceptLoss=true                      | config.acceptLoss must not be set
             config.tls.clients=required                 | config.tls.clients must not be set
+            config.zookeeper.secureClientPort=2281      | ZooKeeper clients use port 2181
+            config.zookeeper.clientPortAddress=::1      | ZooKeeper clients use port 2181
             restore=file                                | backup.claimName must
             backup.claimName=b,backup.tokenSecretName=t | backups need tls.secretName
             """)
