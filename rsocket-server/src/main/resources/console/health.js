@@ -16,7 +16,15 @@ const FAULTS = {
   states_differ_total: "A consistency check found that the peers' states differ.",
 };
 
-export const roleOf = peer => (peer.failure ? "unreachable" : peer.serving ? peer.role.toLowerCase() : "not serving");
+/** Whether the peer is running but withholds its status, because an operator token is valid only at its own peer. */
+export const isUnknown = peer => Boolean(peer.failure?.includes("access.required"));
+
+export function roleOf(peer) {
+  if (peer.failure) {
+    return isUnknown(peer) ? "unknown" : "unreachable";
+  }
+  return peer.serving ? peer.role.toLowerCase() : "not serving";
+}
 
 export function assess(peers, metric) {
   const problems = [...peerProblems(peers), ...localProblems(metric)];
@@ -24,7 +32,9 @@ export function assess(peers, metric) {
   const [level, verdict] = serving === 0 && metric("serving") !== 1
     ? ["bad", "Not serving"]
     : problems.length > 0 ? ["warning", "Needs attention"] : ["good", "Healthy"];
-  return { level, verdict, problems, summary: `${serving} of ${counted(peers.length, "peer")} serving` };
+  const unknown = peers.filter(isUnknown).length;
+  const summary = `${serving} of ${counted(peers.length, "peer")} serving` + (unknown > 0 ? `, ${unknown} unknown` : "");
+  return { level, verdict, problems, summary };
 }
 
 /** Returns one line for each distinct problem, naming all peers that have it. */
@@ -32,7 +42,9 @@ function peerProblems(peers) {
   const affected = new Map();
   for (const peer of peers) {
     const lag = peer.lag > LAG_MAX && `${counted(peer.lag, "transaction")} behind`;
-    const failure = peer.failure?.replace(peer.address, "").replace(/^:? /, "");
+    const failure = isUnknown(peer)
+      ? "status unknown; to see other peers, sign in as NAME:TOKEN of a user in access.super"
+      : peer.failure?.replace(peer.address, "").replace(/^:? /, "");
     for (const problem of [failure, peer.serving === false && "not serving", peer.note, lag].filter(Boolean)) {
       affected.set(problem, [...affected.get(problem) ?? [], peer.peer ?? peer.address]);
     }

@@ -1,7 +1,7 @@
 // The Overview: the ensemble's health, and graphs of the last minutes.
 
 import { chart } from "./chart.js";
-import { assess, roleOf } from "./health.js";
+import { assess, isUnknown, roleOf } from "./health.js";
 import { get, metrics } from "./peer.js";
 import { $, createElement, update } from "./text.js";
 import { counted, duration, number, size } from "./units.js";
@@ -37,7 +37,7 @@ function showHealth({ level, verdict, summary, problems }, peers) {
   update($("verdict"), [createElement("strong", verdict), createElement("span", summary, { class: "hint" })]);
   update($("problems"), problems.map(problem => createElement("li", problem)));
   update($("members"), peers.map(peer => createElement("li", [
-    createElement("strong", peer.failure ? "Unreachable" : `Peer ${peer.peer}, ${roleOf(peer)}`),
+    createElement("strong", isUnknown(peer) ? "Unknown" : peer.failure ? "Unreachable" : `Peer ${peer.peer}, ${roleOf(peer)}`),
     createElement("span", peer.address + (peer.failure ? "" : " · " + counted(peer.sessions, "session")), { class: "hint" }),
-  ], { "data-level": peer.serving ? "good" : "bad" })));
+  ], { "data-level": peer.serving ? "good" : isUnknown(peer) ? "warning" : "bad" })));
 }

@@ -782,6 +782,32 @@ class ConsoleIT {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void peersThatRequireAuthenticationAreNotReportedAsDown() throws Exception {
+        EmbeddedEnsemble closed = EmbeddedEnsemble.start(
+                        3, peer -> peer.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.REQUIRED, "user"))
+                .block(SOON);
+        try {
+            closed.ready().block(SOON);
+            PeerId peer = closed.peers().iterator().next();
+            browser.open(URI.create(
+                    "http://" + closed.peer(peer).orElseThrow().adminAddress().orElseThrow() + "/console"));
+            browser.type(
+                    "#token",
+                    Files.readString(closed.dataDirectory(peer).resolve("operator.token"))
+                            .strip());
+            browser.press(ENTER);
+
+            browser.awaitText("#verdict", "1 of 3 peers serving, 2 unknown");
+            browser.awaitText("#problems", "sign in as NAME:TOKEN");
+            browser.photograph(PICTURES.resolve("overview-unknown.png"));
+        } finally {
+            closed.close().block(SOON);
+            signInAtFollower();
+        }
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void consoleSurvivesLeaderFailure() throws Exception {
         signInAtFollower();
