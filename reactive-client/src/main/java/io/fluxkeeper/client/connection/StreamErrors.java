@@ -58,7 +58,7 @@ public final class StreamErrors {
                     ? "the peer requires a trusted client certificate: " + why
                     : "TLS failed: " + why;
         } else if (isUntrustedCertificate(error)) {
-            return "the peer's certificate is not trusted or does not match the host name: " + message;
+            return "the peer's certificate is not trusted, has expired or does not match the host name: " + message;
         } else if (error instanceof DecoderException) {
             return "the server speaks another protocol; check that this is the client port";
         }

@@ -123,6 +123,10 @@ public final class AdminListener {
         if (!isRead(request.method()) && !page.canChange()) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this path supports only GET"));
         }
+        if (page instanceof ConsolePage && PortTls.isMissing(channelOf(request))) {
+            // The console needs no authentication, but its sign-in form would send the token unencrypted.
+            return Mono.just(AdminResponse.error(HttpResponseStatus.FORBIDDEN, HTTPS_REQUIRED));
+        }
         if (page.isPublic(query)) {
             return answer(page, query);
         }

@@ -94,7 +94,7 @@ final class ConnectionServices {
             return null;
         }
         String why = "clients must authenticate with one of these schemes (access.required): "
-                + new TreeSet<>(listener.front().access().required());
+                + new TreeSet<>(listener.front().access().required()) + ", or as an operator (--token-file)";
         channel.eventLoop().execute(() -> close(why));
         return RequestRejectedException.reply(ErrorCode.NO_AUTH, why);
     }

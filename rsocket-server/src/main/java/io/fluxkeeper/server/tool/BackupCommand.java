@@ -71,6 +71,9 @@ final class BackupCommand extends Tool {
             admin.connect(connection);
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
                 String why = refusal(connection);
+                if (connection.getResponseCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
+                    why += " (pass the token with --token-file or --auth)";
+                }
                 throw new IOException(admin.address()
                         + (why.equals(AdminListener.HTTPS_REQUIRED)
                                 ? " requires TLS; pass --ca FILE, or --tls for Java's default trust store"

@@ -537,7 +537,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             connected(reply);
         } else if (pending.equals(unauthenticatedRequest)) {
             services.warn(
-                    "rejected a ZooKeeper client that has not authenticated with a scheme listed in access.required");
+                    "rejected a ZooKeeper client that has not authenticated with a scheme listed in access.required: "
+                            + channel.remoteAddress());
             out.answer(writer.authenticationRequired(pending, applied), reply);
             closing = true;
             out.close();

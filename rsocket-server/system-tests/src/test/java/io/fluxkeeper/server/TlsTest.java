@@ -20,6 +20,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
 import io.rsocket.transport.netty.client.WebsocketClientTransport;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -33,6 +34,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AfterAll;
@@ -191,6 +193,34 @@ class TlsTest {
         assertThat(plainAnswer(strict, connect)).isEmpty();
     }
 
+    /** The peer pauses reading until the session is open, and again whenever 1,000 requests are pending. */
+    @Test
+    void pipelinedZooKeeperRequestsAreAllAnswered() throws IOException {
+        int requests = 3_000;
+        ByteBuffer frames = ByteBuffer.allocate(48 + 18 * requests);
+        frames.putInt(0, 44).putInt(16, 60_000).putInt(28, 16).position(48); // the connect request
+        for (int xid = 1; xid <= requests; xid++) {
+            frames.putInt(14)
+                    .putInt(xid)
+                    .putInt(ZooDefs.OpCode.exists)
+                    .putInt(1)
+                    .put(new byte[] {'/', 0});
+        }
+        HostPort port = Port.ZOOKEEPER.address();
+        try (Socket socket =
+                new TlsTestClient(ca, ann).context().getSocketFactory().createSocket(port.host(), port.port())) {
+            socket.setSoTimeout((int) SOON.toMillis());
+            socket.getOutputStream().write(frames.array());
+
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            in.skipNBytes(in.readInt());
+            for (int xid = 1; xid <= requests; xid++) {
+                assertThat(ByteBuffer.wrap(in.readNBytes(in.readInt())).getInt())
+                        .isEqualTo(xid);
+            }
+        }
+    }
+
     @Test
     void onlyAllowlistedFourLetterWordsAreAnswered() throws IOException {
         assertThat(plainAnswer(lenient, "ruok".getBytes(US_ASCII))).isEqualTo("imok");
@@ -261,7 +291,7 @@ class TlsTest {
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca).certificate(stranger, stranger)))
                 .hasMessageContaining("the peer requires a trusted client certificate");
         assertThatThrownBy(() -> who(lenient, client -> client.tls(otherCa)))
-                .hasMessageContaining("the peer's certificate is not trusted");
+                .hasMessageContaining("the peer's certificate is not trusted, has expired");
         assertThatThrownBy(() -> who(lenient, client -> client.tls(ca).tlsServerName("elsewhere.example")))
                 .hasMessageContaining("elsewhere.example");
     }
@@ -316,6 +346,10 @@ class TlsTest {
 
         assertThat(get(plain, "http://" + address + "/readyz")).isEqualTo(200);
         assertThat(get(plain, "http://" + address + "/status")).isEqualTo(403);
+        assertThat(get(plain, "http://" + address + "/console"))
+                .as("its form would send a token in the clear")
+                .isEqualTo(403);
+        assertThat(get(secured, "https://" + address + "/console")).isEqualTo(200);
         assertThat(get(secured, "https://" + address + "/status")).isEqualTo(200);
         URI ensemble = URI.create("https://" + address + "/ensemble");
         assertThat(secured.send(HttpRequest.newBuilder(ensemble).build(), HttpResponse.BodyHandlers.ofString())

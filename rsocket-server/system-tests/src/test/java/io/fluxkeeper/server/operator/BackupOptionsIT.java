@@ -100,6 +100,11 @@ class BackupOptionsIT {
     }
 
     @Test
+    void namesTheOptionForAMissingToken() throws Exception {
+        assertThat(backUp(Map.of(), "--ca", ca)).contains("--token-file");
+    }
+
+    @Test
     void sendsAUsersToken() throws Exception {
         assertThat(backUp(Map.of("FLUXKEEPER_AUTH", "user:nobody:wrong"), "--ca", ca))
                 .contains("rejected the request")
