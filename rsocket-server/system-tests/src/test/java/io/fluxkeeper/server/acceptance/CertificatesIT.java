@@ -3,6 +3,8 @@ package io.fluxkeeper.server.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.tls.TestCertificates;
 import io.fluxkeeper.server.tls.TlsTestClient;
@@ -105,6 +107,15 @@ class CertificatesIT extends Installation {
     }
 
     @Test
+    void commandsOpenStoresWithPasswordsFromTheEnvironment() throws Exception {
+        LaunchedPeer peer = withTls(valid).launch().awaitListening();
+        await().untilAsserted(() -> assertThat(ensemblePage(peer)).contains("LEADING"));
+
+        assertSucceedsWithStores("get", "/", "-c", peer.address());
+        assertSucceedsWithStores("backup", directory.resolve("backup"), "--admin", local(peer.adminPort));
+    }
+
+    @Test
     void chainMayBeginWithTheCa() throws Exception {
         LaunchedPeer peer = withTls(
                         Files.writeString(directory.resolve("own.pem"), Files.readString(ca) + Files.readString(valid)))
@@ -180,6 +191,17 @@ class CertificatesIT extends Installation {
                 .set("tls.clients", "required")
                 .set("tls.clientCertificates", "required")
                 .set("access.super", "x509:CN=valid");
+    }
+
+    private static void assertSucceedsWithStores(Object... arguments) throws Exception {
+        ChildProcess.Result result = Launcher.command(home.resolve("bin/fluxkeeper"))
+                .arguments(arguments)
+                .arguments("--cert", certificates.export("JKS", "one", true, "valid"))
+                .arguments("--ca", certificates.export("PKCS12", "two", false, "ca"))
+                .environment("FLUXKEEPER_KEY_PASSWORD", "one")
+                .environment("FLUXKEEPER_CA_PASSWORD", "two")
+                .run(DEADLINE);
+        assertThat(result.code()).as(result.output()).isZero();
     }
 
     private static void awaitLog(LaunchedPeer peer, String... texts) {

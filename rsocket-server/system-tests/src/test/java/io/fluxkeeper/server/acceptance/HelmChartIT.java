@@ -106,6 +106,25 @@ class HelmChartIT extends Installation {
     }
 
     @Test
+    void peersAreSpreadOverNodesAndZones() {
+        String constraints = cluster.run("""
+                helm template a kubernetes/chart -s templates/statefulset.yaml | kubectl create --dry-run=server -f - \
+                -o jsonpath='{range ..topologySpreadConstraints[*]}{.topologyKey} {.labelSelector..app};{end}'
+                """);
+
+        assertThat(constraints).isEqualTo("kubernetes.io/hostname a;topology.kubernetes.io/zone a;");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"services, 7400 2181;7400 7500 7600 2181;", "networkpolicy, 7500 7400 7600 7400 2181;"})
+    void zooKeepersPortIsExposed(String file, String ports) {
+        String command = template("replicas=3") + " -s templates/" + file + ".yaml"
+                + " | kubectl create --dry-run=server -f - -o jsonpath='{.spec..port};'";
+
+        assertThat(cluster.run(command)).isEqualTo(ports);
+    }
+
+    @Test
     void prometheusGetsTheLabelThatTheAlertsGroupBy() {
         assertThat(cluster.run(template("podMonitor.enabled=true")))
                 .contains("ensemble: \"fluxkeeper\"", "podTargetLabels: [ensemble]");

@@ -636,7 +636,9 @@ class ConsoleIT {
         browser.run("location.hash = '#/znodes/wide/item-777'");
         browser.awaitText("#tree [aria-current=true]", "item-777");
         browser.type(branch + " > .tools input", "M-4999");
-        browser.awaitText(branch, "11 matches among 50,000 children");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(browser.text(branch + " > .tools .hint"))
+                        .isEqualTo("11 matches among 50,000 children"));
         browser.photograph(PICTURES.resolve("filter.png"));
 
         browser.click("#path a");

@@ -132,7 +132,9 @@ class ExportTest {
 
             assertThat(client.getConfig(false, null)).isEmpty();
             assertThat(client.getACL("/zookeeper/config", null)).isEqualTo(ZooDefs.Ids.READ_ACL_UNSAFE);
-            assertThat(client.setData("/private", null, 0).getMzxid()).isGreaterThan(zxidAfterBackup);
+            assertThat(client.setData("/private", null, 0).getMzxid() >>> Integer.SIZE)
+                    .as("the epoch, since clients may have seen any number of writes after the backup")
+                    .isGreaterThan(zxidAfterBackup >>> Integer.SIZE);
             TREE.checkRules(client);
         }
         assertThat(importing(data, "--dry-run")).doesNotContain("warning", "cannot");
