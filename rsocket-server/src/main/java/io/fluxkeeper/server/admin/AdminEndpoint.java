@@ -25,6 +25,11 @@ public interface AdminEndpoint {
         return AdminListener.RESPONSE_TIMEOUT;
     }
 
+    /** Whether the page has a sign-in form. If TLS is required, such a page is not served over plain HTTP. */
+    default boolean asksForCredentials() {
+        return false;
+    }
+
     /** Whether the request needs no authentication. Probes and scrapers have no credentials. */
     default boolean isPublic(AdminRequest query) {
         return false;

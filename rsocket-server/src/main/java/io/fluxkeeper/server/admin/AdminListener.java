@@ -123,8 +123,7 @@ public final class AdminListener {
         if (!isRead(request.method()) && !page.canChange()) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this path supports only GET"));
         }
-        if (page instanceof ConsolePage && PortTls.isMissing(channelOf(request))) {
-            // The console needs no authentication, but its sign-in form would send the token unencrypted.
+        if (page.asksForCredentials() && PortTls.isMissing(channelOf(request))) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.FORBIDDEN, HTTPS_REQUIRED));
         }
         if (page.isPublic(query)) {

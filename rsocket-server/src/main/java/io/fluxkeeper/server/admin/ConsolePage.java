@@ -74,6 +74,11 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
     }
 
     @Override
+    public boolean asksForCredentials() {
+        return true;
+    }
+
+    @Override
     public boolean isPublic(AdminRequest query) {
         return true;
     }
