@@ -70,6 +70,7 @@ public final class Cli {
         commandLine.setParameterExceptionHandler(
                 (wrong, typed) -> usageError(wrong.getCommandLine(), UsageErrors.describe(wrong, typed), console));
         commandLine.setExecutionStrategy(parsed -> {
+            ProgramArguments.warning(parsed).ifPresent(console::printError);
             String mistaken = UsageErrors.hostAfterHelpError(parsed);
             return mistaken == null
                     ? new CommandLine.RunLast().execute(parsed)

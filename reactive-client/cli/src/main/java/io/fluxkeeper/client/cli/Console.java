@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import reactor.core.publisher.Mono;
 
 /**
  * The standard streams of a command.
@@ -22,6 +23,11 @@ record Console(InputStream in, PrintStream stdout, PrintStream stderr, AtomicBoo
      */
     TerminalOutput out() {
         return new TerminalOutput(stdout);
+    }
+
+    /** Prints the message to standard error after {@code noticeDelay}, unless the subscription is cancelled first. */
+    Mono<Void> delayedNotice(String message) {
+        return Mono.delay(noticeDelay).doOnNext(late -> printError(message)).then();
     }
 
     /** Prints the first line of the message to standard error. */

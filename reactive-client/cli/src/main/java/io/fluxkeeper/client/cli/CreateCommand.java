@@ -22,7 +22,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import reactor.core.Disposable;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "create",
@@ -174,8 +173,8 @@ final class CreateCommand extends ServiceCommand {
     private int hold(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
         Console console = environment().console();
         console.out().flush();
-        Disposable notice = Mono.delay(console.noticeDelay())
-                .subscribe(late -> console.printError("keeping the ephemeral znode until this command is interrupted"));
+        Disposable notice = console.delayedNotice("keeping the ephemeral znode until this command is interrupted")
+                .subscribe();
         SessionState last;
         try {
             last = service.awaitEnd(client.sessionStates().last());

@@ -53,7 +53,6 @@ abstract class HoldingCommand extends ServiceCommand {
             index = "1",
             arity = "1..*",
             paramLabel = "COMMAND",
-            preprocessor = ProgramArguments.class,
             description = "The program to run, with its arguments. Put -- before the program name.")
     private List<String> command = new ArrayList<>();
 
@@ -91,9 +90,8 @@ abstract class HoldingCommand extends ServiceCommand {
     private @Nullable Lease acquire(BlockingClient service, FluxkeeperClient client, LockSpec spec)
             throws InterruptedException {
         Console console = environment().console();
-        Disposable waiting = Mono.delay(console.noticeDelay())
-                .doOnNext(late -> console.printError("waiting for " + path.value()))
-                .flatMap(late -> capacityError(client))
+        Disposable waiting = console.delayedNotice("waiting for " + path.value())
+                .then(Mono.defer(() -> capacityError(client)))
                 .subscribe(console::printError);
         try {
             return service.awaitEnd(DistributedLock.of(spec)

@@ -74,9 +74,6 @@ final class UsageErrors {
      *     {@code -server}, because picocli may report a later argument as the error instead of that option
      */
     static String describe(ParameterException wrong, String... typed) {
-        if (wrong instanceof ProgramArguments.AmbiguousOptionException) {
-            return String.valueOf(wrong.getMessage());
-        }
         CommandLine parser = wrong.getCommandLine();
         if (typed.length > 0 && isUnavailableInShell(typed[0], parser)) {
             return noSuchCommand(typed[0], parser);
@@ -127,9 +124,19 @@ final class UsageErrors {
                 && ShellLine.UNAVAILABLE.containsKey(command);
     }
 
+    /**
+     * Whether the arguments include an external program to run. If so, an unknown option may be meant for that program.
+     */
+    private static boolean hasProgram(CommandLine at) {
+        return at.getCommandSpec().positionalParameters().stream().anyMatch(ProgramArguments::isProgram);
+    }
+
     private static String noSuchOption(String typed, CommandLine at) {
         String name = typed.contains("=") ? typed.substring(0, typed.indexOf('=')) : typed;
         String message = "there is no option " + name;
+        if (hasProgram(at)) {
+            return message + "; to pass this option to your program, put -- before the program's name";
+        }
         String instead = OPTIONS.get(name);
         if (instead != null) {
             return message + "; " + instead;

@@ -65,7 +65,6 @@ final class WatchCommand extends StreamCommand {
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            preprocessor = ProgramArguments.class,
             description = "The program to run for each change, with its arguments. Put -- before the program name.")
     private List<String> command = new ArrayList<>();
 

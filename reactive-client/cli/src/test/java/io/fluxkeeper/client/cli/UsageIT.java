@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine.ParseResult;
 
 /** A usage error is reported in one line, before any request is sent. These tests run without a peer. */
 class UsageIT {
@@ -33,16 +32,9 @@ class UsageIT {
             create / | PATH: cannot create the root znode /: it always exists (see fluxkeeper create --help)
             create /a/ | PATH: a path must not end with /: "/a/"; did you mean /a? (see fluxkeeper create --help)
             lock /a | Missing required parameter: 'COMMAND' (see fluxkeeper lock --help)
-            lock /a ls -l | -l after the program's name is ambiguous; write [OPTIONS] PATH -- ls [ARGUMENTS] (see fluxkeeper lock --help)
-            lock /a job -s | -s after the program's name is ambiguous; write [OPTIONS] PATH -- job [ARGUMENTS] (see fluxkeeper lock --help)
-            lock /a echo -n hi | -n after the program's name is ambiguous; write [OPTIONS] PATH -- echo [ARGUMENTS] (see fluxkeeper lock --help)
-            lock /a job x --timeout=5s | --timeout=5s after the program's name is ambiguous; write [OPTIONS] PATH -- job [ARGUMENTS] (see fluxkeeper lock --help)
-            lock /a df -h | -h after the program's name is ambiguous; write [OPTIONS] PATH -- df [ARGUMENTS] (see fluxkeeper lock --help)
-            lock /a job -s -- x | -s after the program's name is ambiguous; write [OPTIONS] PATH -- job [ARGUMENTS] (see fluxkeeper lock --help)
-            lead /a mkdir -p x | -p after the program's name is ambiguous; write [OPTIONS] PATH -- mkdir [ARGUMENTS] (see fluxkeeper lead --help)
-            lead /a job --name x | --name after the program's name is ambiguous; write [OPTIONS] PATH -- job [ARGUMENTS] (see fluxkeeper lead --help)
-            watch /a ls -l | -l after the program's name is ambiguous; write [OPTIONS] PATH -- ls [ARGUMENTS] (see fluxkeeper watch --help)
-            watch /a curl --data x | --data after the program's name is ambiguous; write [OPTIONS] PATH -- curl [ARGUMENTS] (see fluxkeeper watch --help)
+            lock /a ls -l | there is no option -l; to pass this option to your program, put -- before the program's name (see fluxkeeper lock --help)
+            lead /a mkdir -p x | there is no option -p; to pass this option to your program, put -- before the program's name (see fluxkeeper lead --help)
+            watch /a ls -l | there is no option -l; to pass this option to your program, put -- before the program's name (see fluxkeeper watch --help)
             get /a\uD83D\uDE00 | PATH: character U+1F600 at index 2 is not allowed in a path (see fluxkeeper get --help)
             create --ttl 99999d /a | --ttl: a TTL must be at most 12725d, not '99999d' (see fluxkeeper create --help)
             put /a | Missing required parameter: 'DATA', or --file FILE (see fluxkeeper put --help)
@@ -106,27 +98,6 @@ class UsageIT {
         assertThat(run.err()).isEqualTo("fluxkeeper: " + message + System.lineSeparator());
         assertThat(run.out()).isEmpty();
         assertThat(run.code()).isEqualTo(Cli.USAGE);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            lock /a job x              | job x
-            lock /a -s job - -9        | job - -9
-            lock -s /a -- job -s -- -n | job -s -- -n
-            lock -- /a job -s          | job -s
-            --json lead /a -- job -h   | job -h
-            watch /a -- curl --data x  | curl --data x
-            watch /a ls -- -l          | ls -l
-            """)
-    void unambiguousArgumentsReachTheProgram(String line, String program) {
-        String[] args = line.split(" ");
-        Console console = CliResult.console();
-        try (RootCommand root = new RootCommand(console)) {
-            ParseResult parsed =
-                    Cli.commandLine(root, console, args).parseArgs(args).subcommand();
-
-            assertThat(parsed.matchedPositionalValue(1, List.<String>of())).containsExactly(program.split(" "));
-        }
     }
 
     @Test

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the {@code lock} and {@code lead} commands with real child processes. */
 @Timeout(120)
@@ -84,6 +86,33 @@ class LockCommandTest {
         assertThat(run("lead", "/a", "--", "false")).isEqualTo(1);
         assertThat(run("lock", "/a", "--", "no-such-program")).isEqualTo(127);
         assertThat(said.toString(UTF_8)).startsWith("fluxkeeper: Cannot run program \"no-such-program\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lock /a JOB x -s           | x    | -s/--shared
+            lock /a JOB x -w 1m        | x    | -w/--wait
+            lock /a JOB x --timeout=1m | x    | --timeout
+            lock /a JOB x -sn          | x    | -s/--shared
+            lead /a JOB x --name me    | x    | --name
+            lock /a -s JOB x           | x    |
+            lock -w 1m /a JOB x        | x    |
+            lock -s /a -- JOB x -s     | x -s |
+            """)
+    void optionsAfterTheProgramKeepTheirReleasedMeaningWithAWarning(String line, String passed, String warned)
+            throws IOException {
+        Path job = Files.writeString(directory.resolve("job"), "printf %s \"$*\" > " + log());
+
+        assertThat(run(line.replace("JOB", "sh " + job).split(" ")))
+                .as(said::toString)
+                .isZero();
+
+        assertThat(logged()).isEqualTo(passed);
+        if (warned == null) {
+            assertThat(said.toString(UTF_8)).doesNotContain("warning");
+        } else {
+            assertThat(said.toString(UTF_8)).contains("warning: " + warned + " is read as an option of fluxkeeper");
+        }
     }
 
     @Test
