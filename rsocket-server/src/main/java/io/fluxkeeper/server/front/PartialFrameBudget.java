@@ -117,7 +117,7 @@ public final class PartialFrameBudget {
             (tls == null ? channel.pipeline() : tls).fireChannelRead(Unpooled.EMPTY_BUFFER);
         }
 
-        /** Evicts this connection. Called on the event loop of the connection that needs the memory. */
+        /** Evicts this connection to free memory. May be called from another connection's event loop. */
         private void requestEviction(long frameNumber) {
             if (channel.eventLoop().inEventLoop()) {
                 evict(frameNumber);

@@ -18,7 +18,7 @@ public final class DuplicateIdGuard {
         this.timeoutTicks = timeoutTicks;
     }
 
-    /** Records a report from peer {@code by}, and returns whether this peer must leave its current role. */
+    /** Handles a report that another process uses this peer's id. Returns whether this peer must leave its role. */
     public boolean onReport(PeerId by, boolean serves, long now) {
         if (serves && now >= timeoutTicks) {
             return false;

@@ -67,9 +67,9 @@ final class SessionExpiry {
     }
 
     /**
-     * Returns the sessions whose deadline passed before {@code heardTick}, earliest first. A session is returned again
-     * on every tick until the caller proposes its expiry and calls {@link #touch}. If the session still exists one
-     * timeout after that call, it is returned again.
+     * Returns the sessions whose deadline passed before {@code heardTick}, earliest first. An overdue session is
+     * returned on every tick. After proposing its expiry, call {@link #touch} to restart its timer, so that the expiry
+     * is retried only if the session still exists one timeout later.
      *
      * @param heardTick the tick up to which the leader has heard from a quorum. The leader does not know which sessions
      *     were active after that tick

@@ -41,8 +41,8 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
         Duration longest = timeout.dividedBy(NOTICE_SHARE_MAX);
         if (notice.compareTo(longest) > 0) {
             throw new IllegalArgumentException(
-                    "lock option 'notice' (the safety margin) must be at most half of the session timeout ("
-                            + timeout.toMillis() + " ms), but is " + notice.toMillis() + " ms");
+                    "lock option 'notice' (the safety margin) must be at most half of the session timeout of "
+                            + timeout.toMillis() + " ms, but is " + notice.toMillis() + " ms");
         }
         return new LeaseTimer(client, session, notice);
     }

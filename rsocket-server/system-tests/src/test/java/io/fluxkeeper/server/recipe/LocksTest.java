@@ -246,7 +246,7 @@ class LocksTest {
         assertThatThrownBy(() -> locks.acquire(LockSpec.exclusive("/a").notice(Duration.ofSeconds(6)))
                         .block(SOON))
                 .hasMessage(
-                        "lock option 'notice' (the safety margin) must be at most half of the session timeout (10000 ms), but is 6000 ms");
+                        "lock option 'notice' (the safety margin) must be at most half of the session timeout of 10000 ms, but is 6000 ms");
         FluxkeeperClient sessionless = FluxkeeperClient.builder()
                 .addresses(scene.server.clientAddress().toString())
                 .withoutSession()
