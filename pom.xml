@@ -100,7 +100,8 @@
     <test.unitArgLine />
     <!-- AllowRedefinitionToAddDeleteMethods lets BlockHound instrument the JDK. JVM messages go to standard error,
          because a test JVM uses standard output to communicate with Maven. -->
-    <test.argLine>-XX:+AllowRedefinitionToAddDeleteMethods -XX:+DisplayVMOutputToStderr -Xshare:off -Xmx768m -XX:+UseParallelGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.argLine>
+    <test.argLine>-XX:+AllowRedefinitionToAddDeleteMethods -XX:+DisplayVMOutputToStderr -Xshare:off -Xmx${test.heap} -XX:+UseParallelGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.argLine>
+    <test.heap>768m</test.heap>
     <!-- Tracks every Netty buffer, with a stack trace for each retain and release. Use "disabled" for timing runs. -->
     <test.leakDetection>paranoid</test.leakDetection>
     <!-- -DskipTests also skips the integration tests; -DskipITs skips only the integration tests. -->
