@@ -21,13 +21,6 @@ import org.jspecify.annotations.Nullable;
  * then closes.
  */
 final class SharedStreamsRequester {
-    /**
-     * Maximum number of resumed streams awaiting their first response. A reconnecting client may resume tens of
-     * thousands of streams, and the limit lets other requests through in between. New streams are not throttled: a
-     * delayed new watch could miss a write that the application sends after opening the watch.
-     */
-    private static final int OPENING_MAX = 1_000;
-
     private static final byte[] OPEN = RouteMetadata.tag(PipelineFormat.STREAM);
     private static final byte[] REQUEST = RouteMetadata.tag(PipelineFormat.STREAM_REQUEST);
     private static final byte[] CANCEL = RouteMetadata.tag(PipelineFormat.STREAM_CANCEL);
@@ -37,10 +30,9 @@ final class SharedStreamsRequester {
     private final PipelineRequester pipeline;
     private final IntObjectMap<Shared<?>> streams = new IntObjectHashMap<>();
 
-    /** Streams that are waiting to be reopened after a reconnect. */
+    /** Resuming streams that wait until the pipeline is ready. The watch registry limits their number. */
     private final Queue<Shared<?>> waiting = new ArrayDeque<>();
 
-    private int opening;
     private int lastNumber;
 
     SharedStreamsRequester(Link link, PipelineRequester pipeline) {
@@ -83,12 +75,12 @@ final class SharedStreamsRequester {
         return stream;
     }
 
-    /** Opens waiting streams if the pipeline is ready, up to {@link #OPENING_MAX} at a time. */
+    /** Opens waiting streams if the pipeline is ready. */
     void sendWaiting() {
         if (!pipeline.isReady()) {
             return; // the pipeline calls this again when it is ready
         }
-        while (opening < OPENING_MAX && !waiting.isEmpty()) {
+        while (!waiting.isEmpty()) {
             Shared<?> next = waiting.remove();
             if (!next.isOver()) {
                 next.send();
@@ -106,11 +98,7 @@ final class SharedStreamsRequester {
         if (stream == null) {
             return false;
         }
-        if (!stream.answered) {
-            stream.answered = true;
-            opening--;
-            sendWaiting();
-        }
+        stream.answered = true;
         stream.onResponse(code, bytes, offset, length);
         return true;
     }
@@ -143,7 +131,6 @@ final class SharedStreamsRequester {
                 number = --lastNumber | Integer.MIN_VALUE;
             } while (streams.containsKey(number));
             streams.put(number, this);
-            opening++;
             pipeline.begin(number, OPEN, ITEMS_BYTES + name.length + bytes.length)
                     .writeInt(pendingCredit)
                     .writeBytes(name)

@@ -13,4 +13,9 @@ interface CallHost extends WatchHost {
 
     /** Whether calls are instrumented with Micrometer and may therefore carry a trace context. */
     boolean isObserved();
+
+    /** Whether the call must wait, because a watch that was registered before it has not been sent yet. */
+    default boolean waitsForWatches(ClientCall<?> call) {
+        return watches().hasUnsentUpTo(call.precedingWatch);
+    }
 }

@@ -25,6 +25,9 @@ abstract class ClientCall<R> extends SingleValueSubscription<R> implements Reply
      */
     int attempt;
 
+    /** The sequence number of the last watch that was registered before this call; 0 for none. */
+    long precedingWatch;
+
     /**
      * The counter that includes this call among the pending calls; null once {@link #releaseSlot} has run. The
      * submitting thread sets this field before it hands the call to the event loop.

@@ -14,6 +14,7 @@ import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.client.watch.WatchRegistry;
 import io.fluxkeeper.client.watch.WatchSubscription;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -25,11 +26,8 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -71,10 +69,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private final Heartbeats heartbeats;
     private final WritePipeline writes;
     private final PendingReads reads;
-
-    /** The active watches. The set is insertion-ordered, so that watches resume in the order they were created. */
-    private final Set<WatchSubscription> watches = new LinkedHashSet<>();
-
+    private final WatchRegistry watches;
     private final CallQueue inbox;
     private final Deadlines deadlines;
     private final PendingCalls pendingWrites;
@@ -119,6 +114,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
                 loop, options.connectTimeout(), options.keepAlive(), options.keepAliveTimeout(), options.tls());
         this.writes = new WritePipeline(this);
         this.reads = new PendingReads(this, writes);
+        this.watches = new WatchRegistry(this, () -> {
+            writes.sendQueued();
+            reads.sendQueued();
+        });
         this.inbox = new CallQueue(loop, this::accept);
         this.pendingWrites = new PendingCalls(options.pendingWritesMax());
         this.pendingReads = new PendingCalls(options.pendingReadsMax());
@@ -358,6 +357,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             operation.fail(terminationError());
         } else {
             deadlines.set(operation);
+            operation.precedingWatch = watches.lastNumber();
             try {
                 operation.accepted();
             } catch (LinkageError linkageError) {
@@ -402,11 +402,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         if (opened != null && isNew) {
             events.opened(opened.session());
         }
-        // A watch that has not begun has no position yet, so it would miss the effects of writes sent ahead of it.
-        watches.stream().filter(watch -> !watch.hasBegun()).toList().forEach(watch -> watch.attached(attached));
-        writes.attached(opened == null ? Integer.MAX_VALUE : opened.windowMax());
-        reads.attached();
-        watches.stream().filter(WatchSubscription::hasBegun).toList().forEach(watch -> watch.attached(attached));
+        watches.attached(() -> {
+            writes.attached(opened == null ? Integer.MAX_VALUE : opened.windowMax());
+            reads.sendQueued();
+        });
         Opening done = opening;
         if (done != null) {
             opening = null;
@@ -448,7 +447,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             Supplier<Throwable> why = () -> ErrorResponses.exceptionOf(refused, 0);
             writes.failQueued(why);
             reads.failAll(why);
-            List.copyOf(watches).stream().filter(watch -> !watch.hasBegun()).forEach(watch -> watch.end(why.get()));
+            watches.all().stream().filter(watch -> !watch.hasBegun()).forEach(watch -> watch.end(why.get()));
         }
     }
 
@@ -497,7 +496,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** Fails over to the next peer. */
     private void leave(Link left, Throwable why) {
         left.close(); // close first, so that detaching the watches sends no cancel frames
-        watches.forEach(WatchSubscription::detached);
+        watches.detached();
         attacher.next(why);
     }
 
@@ -588,10 +587,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         closeTimers.dispose();
         writes.failAll(this::terminationError);
         reads.failAll(this::terminationError);
-        for (WatchSubscription watch : List.copyOf(watches)) {
+        for (WatchSubscription watch : watches.all()) {
             watch.end(last instanceof SessionState.Expired || broken != null ? terminationError() : null);
         }
-        watches.clear();
         if (left != null) {
             left.close();
         }
@@ -672,14 +670,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             return;
         }
         watches.add(watch);
-        if (link != null) {
-            watch.attached(link);
-        }
     }
 
     @Override
-    public void leave(WatchSubscription watch) {
-        watches.remove(watch);
+    public WatchRegistry watches() {
+        return watches;
     }
 
     /** The subscriber waiting for the session to open. */

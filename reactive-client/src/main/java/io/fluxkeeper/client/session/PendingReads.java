@@ -28,7 +28,7 @@ final class PendingReads {
 
     /** Reads that have been sent, in send order. */
     private final CallList inFlight = new CallList();
-    /** Reads that are waiting for a connection. */
+    /** Reads that are waiting for a connection, or for earlier watches to be sent. */
     private final CallList waiting = new CallList();
     /** Reads that are waiting for a retry, for example because the peer was too busy. */
     private final CallList later = new CallList();
@@ -42,8 +42,12 @@ final class PendingReads {
         this.backoff = host.newBackoff();
     }
 
-    void attached() {
-        waiting.drain(operation -> send((Read<?>) operation));
+    void sendQueued() {
+        Read<?> read = (Read<?>) waiting.first();
+        while (read != null && host.link() != null && !host.waitsForWatches(read)) {
+            send(read);
+            read = (Read<?>) waiting.first();
+        }
     }
 
     void forEach(java.util.function.Consumer<ClientCall<?>> action) {
@@ -64,7 +68,7 @@ final class PendingReads {
     private void send(Read<?> read) {
         Link link = host.link();
         CallList.remove(read);
-        if (link == null) {
+        if (link == null || host.waitsForWatches(read)) {
             waiting.addLast(read);
         } else {
             inFlight.addLast(read);

@@ -185,7 +185,7 @@ final class WritePipeline {
             return;
         }
         Write<?> write = (Write<?>) waiting.first();
-        while (write != null && fitsInWindow(write)) {
+        while (write != null && fitsInWindow(write) && !host.waitsForWatches(write)) {
             CallList.remove(write);
             if (write.isCancelled()) {
                 // The write is still queued only because the event loop has not processed its cancellation yet.

@@ -46,7 +46,7 @@ public interface WatchHost {
     /** Registers the watch for notifications of connection changes and of the client's termination. */
     void register(WatchSubscription watch);
 
-    void leave(WatchSubscription watch);
+    WatchRegistry watches();
 
     /**
      * Handles errors that concern the session or the peer rather than the request.

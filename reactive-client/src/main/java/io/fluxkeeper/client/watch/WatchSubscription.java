@@ -51,6 +51,9 @@ public final class WatchSubscription implements Subscription {
 
     private final EventBuffer buffer;
 
+    /** The sequence number that {@link WatchRegistry} assigns. */
+    long number;
+
     /**
      * The stream position up to which all changes have been received. If the watch was started without a position, this
      * is null until a peer reports where the watch starts.
@@ -75,6 +78,9 @@ public final class WatchSubscription implements Subscription {
     private @Nullable Disposable retry;
     private boolean emitting;
     private boolean terminated;
+
+    /** Whether the stream stays closed until the buffer has room. A stream cannot be opened without credit. */
+    private boolean awaitsDemand;
 
     /** Whether any peer has accepted this watch before. */
     private boolean acceptedBefore;
@@ -110,7 +116,7 @@ public final class WatchSubscription implements Subscription {
             terminated = true;
             stop();
             buffer.clear();
-            host.leave(this);
+            host.watches().remove(this);
         });
     }
 
@@ -122,13 +128,15 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
-    /** Opens or resumes the stream on a new connection. */
-    public void attached(Link link) {
-        if (terminated) {
+    /** Opens or resumes the stream. The previous stream, if any, must have been stopped. */
+    void openOn(Link link) {
+        credit.reset();
+        int initialCredit = buffer.creditToRequest(credit, demand.get());
+        if (initialCredit == 0) {
+            awaitsDemand = true;
+            host.watches().release(this);
             return;
         }
-        stop();
-        credit.reset();
         resetting = null;
         Incoming next = new Incoming();
         incoming = next;
@@ -136,7 +144,7 @@ public final class WatchSubscription implements Subscription {
             next.stream = link.stream(
                     spec.route(),
                     spec.request(position, lastResynced, host.session(), host.atLeast()),
-                    buffer.creditToRequest(credit, demand.get()),
+                    initialCredit,
                     next);
         } catch (BadRequestException tooLong) {
             end(tooLong);
@@ -151,9 +159,8 @@ public final class WatchSubscription implements Subscription {
         return acceptedBefore;
     }
 
-    /** Pauses the watch after a connection loss, until {@link #attached} is called. */
-    public void detached() {
-        stop();
+    boolean hasPosition() {
+        return position != null;
     }
 
     /**
@@ -168,7 +175,7 @@ public final class WatchSubscription implements Subscription {
         terminated = true;
         stop();
         buffer.clear();
-        host.leave(this);
+        host.watches().remove(this);
         if (!cancelled) {
             try {
                 if (why == null) {
@@ -182,7 +189,10 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
-    private void stop() {
+    /** Cancels the current stream and any pending attempt to open one. */
+    void stop() {
+        awaitsDemand = false;
+        host.watches().release(this);
         if (retry != null) {
             retry.dispose();
             retry = null;
@@ -199,9 +209,8 @@ public final class WatchSubscription implements Subscription {
     private void retryLater() {
         stop();
         retry = host.loop().after(backoff.next(), () -> {
-            Link link = host.link();
-            if (link != null) {
-                attached(link);
+            if (!terminated && incoming == null) {
+                host.watches().open(this);
             }
         });
     }
@@ -249,7 +258,10 @@ public final class WatchSubscription implements Subscription {
 
     private void replenishCredit() {
         Incoming current = incoming;
-        if (current != null && current.stream != null) {
+        if (awaitsDemand) {
+            awaitsDemand = false;
+            host.watches().open(this);
+        } else if (current != null && current.stream != null) {
             int more = buffer.creditToRequest(credit, demand.get());
             if (more > 0) {
                 current.stream.request(more);
@@ -354,7 +366,7 @@ public final class WatchSubscription implements Subscription {
     private void onRefused(ServerReply.Refused refused) {
         host.seen(refused.zxid());
         if (host.handleSessionError(refused)) {
-            // The session will either resume this watch with attached() or terminate it with end().
+            // The session will either resume this watch with openOn() or terminate it with end().
             return;
         }
         if (refused.code() == ErrorCode.MALFORMED && forgetHistory()) {
@@ -399,10 +411,15 @@ public final class WatchSubscription implements Subscription {
     /** Handles the items of one connection. Items from earlier connections are ignored. */
     private final class Incoming implements StreamHandler<WatchItem> {
         private @Nullable ItemStream<WatchItem> stream;
+        private boolean answered;
 
         @Override
         public void onItem(WatchItem item) {
             if (incoming == this) {
+                if (!answered) {
+                    answered = true;
+                    host.watches().release(WatchSubscription.this);
+                }
                 credit.arrived();
                 waitsSinceNanos = null;
                 if (!acceptedBefore) {

@@ -18,11 +18,13 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
+import reactor.test.subscriber.TestSubscriber;
 
 /**
  * Tests that a client with tens of thousands of watches misses no change, even when it is connected to a leader that
@@ -79,6 +81,41 @@ class ManyWatchesIT {
         await().atMost(PATIENCE).until(() -> events.get() >= CHANGES || !failures.isEmpty());
         assertThat(failures).isEmpty();
         assertThat(asLists(told)).isEqualTo(asLists(happened));
+    }
+
+    /** Uses more watches than the client opens at once, and more than get dedicated RSocket streams. */
+    @Test
+    void watchesWithFullBuffersSurviveReconnectsAndDoNotDelayOthers() {
+        writing.raw().create("/busy", null).block(PATIENCE);
+        List<TestSubscriber<TreeEvent>> paused = Stream.generate(
+                        () -> TestSubscriber.builder().initialRequest(0).<TreeEvent>build())
+                .limit(1_100)
+                .toList();
+        paused.forEach(subscriber -> watching.watch("/busy").subscribe(subscriber));
+        watch("/busy");
+        watching.raw().sync().block(PATIENCE);
+        for (int change = 1; change <= 5; change++) {
+            if (change > 3) { // the buffers, which hold two events, are full by now
+                ensemble.restart(watching.admin().status().block(PATIENCE).peer())
+                        .block(PATIENCE);
+                ensemble.ready().block(PATIENCE);
+            }
+            watching.raw().set("/busy", null).block(PATIENCE);
+            int expected = change;
+            await().atMost(PATIENCE).until(() -> events.get() == expected);
+        }
+
+        paused.forEach(subscriber -> subscriber.request(5));
+        await().atMost(PATIENCE)
+                .until(() -> paused.stream()
+                        .allMatch(each ->
+                                each.isTerminated() || each.getReceivedOnNext().size() == 5));
+        for (TestSubscriber<TreeEvent> subscriber : paused) {
+            assertThat(subscriber.getTerminalSignal()).isNull();
+            assertThat(subscriber.getReceivedOnNext())
+                    .extracting(TreeEvent::zxid)
+                    .containsExactlyElementsOf(told.get("/busy"));
+        }
     }
 
     private static Map<String, List<Zxid>> asLists(Map<String, Queue<Zxid>> queues) {
