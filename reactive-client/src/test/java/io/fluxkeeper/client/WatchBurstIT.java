@@ -71,6 +71,23 @@ class WatchBurstIT {
         fillWindow();
         watch("/queued");
         send(client.raw().set("/queued", null));
+
+        reconnectAndExpectTheWatchBeforeTheWrite();
+    }
+
+    @Test
+    void resentWriteWaitsForAnEarlierWatchThatNoLongerFitsTheWindow() {
+        List<TestServer.Received<Watch>> unanswered = fillWindow();
+        watch("/queued");
+        send(client.raw().set("/queued", null));
+        unanswered.get(0).refuse(refused(ErrorCode.TOO_BUSY, 1)); // frees a place, but the watch stays registered
+        server.expect(Watch.class);
+        server.expect(SetData.class);
+
+        reconnectAndExpectTheWatchBeforeTheWrite();
+    }
+
+    private void reconnectAndExpectTheWatchBeforeTheWrite() {
         server.drop();
         TestServer other = fixture.servers.get(1);
         other.expect(OpenSession.class).reply(opened(zxid(5), 0, 10));

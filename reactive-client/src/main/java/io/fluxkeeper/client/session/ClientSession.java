@@ -115,7 +115,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         this.writes = new WritePipeline(this);
         this.reads = new PendingReads(this, writes);
         this.watches = new WatchRegistry(this, () -> {
-            writes.sendQueued();
+            writes.onWatchesSent();
             reads.sendQueued();
         });
         this.inbox = new CallQueue(loop, this::accept);

@@ -63,7 +63,10 @@ final class WritePipeline {
     private int windowMax = 1;
     private long lastCxid;
 
-    /** The cxid to resend from when {@link #retry} fires; {@link #NONE} if no resend is scheduled. */
+    /**
+     * The cxid to resend from; {@link #NONE} if no resend is pending. The resend waits for {@link #retry} if that is set,
+     * and otherwise for earlier watches to be sent.
+     */
     private long resendFrom = NONE;
 
     /**
@@ -178,8 +181,17 @@ final class WritePipeline {
         sent.forEach(write -> write.end(new NotReachableException("the service was restored from a backup", null)));
     }
 
+    /** Sends or resends the writes that were waiting for earlier watches. */
+    void onWatchesSent() {
+        if (resendFrom != NONE && retry == null) {
+            resend(resendFrom);
+        } else {
+            sendQueued();
+        }
+    }
+
     /** Assigns cxids to queued writes and sends them, as far as the window allows. */
-    void sendQueued() {
+    private void sendQueued() {
         Link link = host.link();
         if (link == null || resendFrom != NONE) {
             return;
@@ -258,7 +270,14 @@ final class WritePipeline {
             return;
         }
         for (Write<?> write : numbered) {
-            if (!write.answered && write.cxid >= fromCxid && !sendAgain(write, link)) {
+            if (write.answered || write.cxid < fromCxid) {
+                continue;
+            }
+            if (host.waitsForWatches(write)) {
+                resendFrom = write.cxid;
+                return;
+            }
+            if (!sendAgain(write, link)) {
                 return;
             }
         }
