@@ -10,6 +10,9 @@ import reactor.blockhound.integration.BlockHoundIntegration;
  * Any other blocking call is an error, and is also printed if it waited for a lock.
  */
 public final class ShortWaits implements BlockHoundIntegration {
+    /** ZooKeeper's client reads certificates and takes locks on its own event loops, which run none of our code. */
+    private static final String ZOOKEEPER_THREAD_PREFIX = "zkNetty-";
+
     @Override
     public void applyTo(BlockHound.Builder builder) {
         // Jackson builds each type's deserializer once per process, under a lock. Building them all up front would add
@@ -21,9 +24,6 @@ public final class ShortWaits implements BlockHoundIntegration {
         builder.allowBlockingCallsInside("java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "remove");
         // RSocket allocates its keep-alive frames on Reactor's timer threads, which share Netty's allocator.
         builder.allowBlockingCallsInside("io.netty.buffer.AdaptivePoolingAllocator", "allocate");
-        // ZooKeeper's client reads its certificates in this method.
-        builder.allowBlockingCallsInside(
-                "org.apache.zookeeper.ClientCnxnSocketNetty$ZKClientPipelineFactory", "initSSL");
         // The Reactive Streams TCK's subscriber passes each signal to the test thread through a queue with a lock.
         builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "add");
         builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "complete");
@@ -36,6 +36,9 @@ public final class ShortWaits implements BlockHoundIntegration {
      * hangs, without explanation if the error was swallowed.
      */
     private static void refuse(BlockingMethod method) {
+        if (Thread.currentThread().getName().startsWith(ZOOKEEPER_THREAD_PREFIX)) {
+            return;
+        }
         BlockingOperationError error = new BlockingOperationError(method);
         if (method.getName().equals("park")) {
             error.printStackTrace();

@@ -51,7 +51,8 @@ import reactor.core.publisher.Mono;
  * certificates are replaced by three peers, and then return. One Kafka broker runs throughout, and the clients that
  * ZooKeeper refused keep trying.
  */
-@Timeout(1800)
+// One interrupt is not enough: ZooKeeper's client waits again, without a limit, when it is closed.
+@Timeout(value = 1800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MovingBack {
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("move.patienceSeconds", 180));
     private static final List<Integer> IDS = List.of(1, 2, 3);
