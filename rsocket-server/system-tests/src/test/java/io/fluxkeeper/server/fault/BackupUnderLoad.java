@@ -50,7 +50,10 @@ class BackupUnderLoad {
     private static final int PACE = Integer.getInteger("backup.pace", 10_000);
 
     private static final long SEED = Long.getLong("backup.seed", 1);
-    private static final int WARM_UP_SECONDS = 30;
+
+    /** On two cores, JIT compilation competes with the writes for this long. */
+    private static final int WARM_UP_SECONDS = 120;
+
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String SETTING = "/setting";
 
@@ -67,6 +70,8 @@ class BackupUnderLoad {
     void start() {
         ensemble = ProcessEnsemble.prepared(directory).started(peer -> {
             peer.heap("1g");
+            peer.withAllCompilers();
+            peer.withShippedOptions();
             peer.with(
                     "--admin",
                     "127.0.0.1:" + ports.get(peer.id - 1),

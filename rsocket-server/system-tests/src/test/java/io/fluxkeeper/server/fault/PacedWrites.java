@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -39,6 +40,10 @@ final class PacedWrites implements AutoCloseable {
     private final SplittableRandom random;
     private final BitSet exists = new BitSet();
     private final Queue<Done> done = new LinkedTransferQueue<>();
+
+    /** Counted separately, because the queue's {@code size()} visits every element. */
+    private final AtomicInteger acknowledged = new AtomicInteger();
+
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final Semaphore room = new Semaphore(UNDER_WAY_MAX);
     private final Thread thread;
@@ -59,6 +64,7 @@ final class PacedWrites implements AutoCloseable {
             }
             room.acquireUninterruptibly();
             write(n < ZNODES ? n : random.nextInt(ZNODES))
+                    .doOnNext(write -> acknowledged.incrementAndGet())
                     .doFinally(how -> room.release())
                     .subscribe(done::add, failures::add);
         }
@@ -89,7 +95,7 @@ final class PacedWrites implements AutoCloseable {
 
     int acknowledged() {
         assertThat(failures).isEmpty();
-        return done.size();
+        return acknowledged.get();
     }
 
     /** Call only after {@link #close}. */
