@@ -50,10 +50,26 @@ final class ZnodeKeyDecoder {
      */
     String path() {
         String whole = new String(path, 0, length);
+        if (hasPlainSuffix()) {
+            return whole;
+        }
         // Validate only from the last slash of the shared prefix onwards. Never start at a trailing slash, because "/"
         // alone would be accepted as the root path.
         int rest = Math.max(0, whole.lastIndexOf('/', Math.min(shared, length - 1) - 1));
         ZnodePath unused = new ZnodePath(whole.substring(rest));
         return whole;
+    }
+
+    /**
+     * Whether the shared prefix is followed only by ASCII characters from '0' to '~', as is usual between siblings.
+     * That range has neither '/' nor '.', so the path is valid if the previous one was.
+     */
+    private boolean hasPlainSuffix() {
+        for (int i = shared; i < length; i++) {
+            if (path[i] < '0' || path[i] > '~') {
+                return false;
+            }
+        }
+        return shared > 0 && shared < length;
     }
 }

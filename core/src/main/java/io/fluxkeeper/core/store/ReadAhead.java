@@ -2,7 +2,7 @@ package io.fluxkeeper.core.store;
 
 import io.fluxkeeper.core.journal.FileSystemPort;
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 
 /**
  * A read-ahead buffer for a file that does not change. The buffer grows while reads are sequential, which saves two
@@ -19,11 +19,14 @@ final class ReadAhead {
         this.file = file;
     }
 
-    /** Reads {@code length} bytes at the position, or fewer if the file ends first. */
-    byte[] read(long position, int length) throws IOException {
+    /**
+     * Reads {@code length} bytes at the position, or fewer if the file ends first. The result is a view of the buffer,
+     * and stays valid because each refill allocates a new array.
+     */
+    ByteBuffer read(long position, int length) throws IOException {
         long offset = position - windowStart;
         if (offset >= 0 && offset + length <= window.length) {
-            return Arrays.copyOfRange(window, (int) offset, (int) offset + length);
+            return ByteBuffer.wrap(window).slice((int) offset, length);
         }
         boolean sequential = offset >= 0 && offset <= window.length;
         try {
@@ -33,6 +36,6 @@ final class ReadAhead {
             window = file.read(position, length); // retry without read-ahead, which may have hit a bad sector
         }
         windowStart = position;
-        return window.length <= length ? window : Arrays.copyOf(window, length);
+        return ByteBuffer.wrap(window).slice(0, Math.min(length, window.length));
     }
 }

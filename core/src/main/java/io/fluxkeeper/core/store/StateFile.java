@@ -51,10 +51,10 @@ final class StateFile extends RandomAccessStore {
     private static final int CACHE_MIB = 4;
 
     /**
-     * The page cache size during a full scan, which is MVStore's minimum. A scan reads each page once, so caching pages
-     * would only add work for the garbage collector.
+     * A full scan empties the page cache after this many reads. It needs each page only once, but MVStore cannot bypass
+     * its cache. Evicting pages one by one is slower, and leaves a weak reference per page for the garbage collector.
      */
-    private static final int SCAN_CACHE_MIB = 1;
+    private static final int SCAN_CACHED_PAGES_MAX = 64;
 
     /**
      * The header key that marks a clean shutdown. If the key is set, MVStore removes it during the next commit and must
@@ -72,6 +72,7 @@ final class StateFile extends RandomAccessStore {
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer reusableBuffer;
     private @Nullable ReadAhead readAhead;
+    private long pagesScanned;
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -88,7 +89,11 @@ final class StateFile extends RandomAccessStore {
     /** Turns read-ahead on or off. The file must not be written while read-ahead is on. */
     void readAhead(boolean enabled) {
         readAhead = enabled ? new ReadAhead(file) : null;
-        setCacheSize(enabled ? SCAN_CACHE_MIB : CACHE_MIB);
+        emptyPageCache();
+    }
+
+    private void emptyPageCache() {
+        setCacheSize(CACHE_MIB); // MVStore empties the cache whenever its size is set
     }
 
     /** Returns a read-only view, for opening a second store on the same file. */
@@ -98,12 +103,16 @@ final class StateFile extends RandomAccessStore {
 
     @Override
     public ByteBuffer readFully(@Nullable SFChunk chunk, long position, int length) {
+        if (readAhead != null && ++pagesScanned % SCAN_CACHED_PAGES_MAX == 0) {
+            emptyPageCache();
+        }
         try {
-            byte[] bytes = readAhead == null ? file.read(position, length) : readAhead.read(position, length);
-            if (bytes.length < length) {
-                throw new EOFException("the file ends at byte " + (position + bytes.length));
+            ByteBuffer bytes =
+                    readAhead == null ? ByteBuffer.wrap(file.read(position, length)) : readAhead.read(position, length);
+            if (bytes.remaining() < length) {
+                throw new EOFException("the file ends at byte " + (position + bytes.remaining()));
             }
-            return ByteBuffer.wrap(bytes);
+            return bytes;
         } catch (IOException failure) {
             throw failed(
                     DataUtils.ERROR_READING_FAILED, "cannot read " + length + " bytes at offset " + position, failure);

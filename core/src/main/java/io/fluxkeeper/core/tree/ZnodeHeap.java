@@ -37,6 +37,10 @@ final class ZnodeHeap {
     /** The heap that a znode's path and ACL may use without counting against quotas. */
     private static final int ORDINARY_OVERHEAD_BYTES = 2_048;
 
+    // The overhead per character of an ASCII path, and of any other path.
+    private static final long ASCII_CHAR_BYTES = 2;
+    private static final long WIDE_CHAR_BYTES = 4;
+
     /** The heap cost of an ephemeral znode's entry in the index of ephemeral znodes by session. */
     private static final int OWNER_INDEX_BYTES = 64;
 
@@ -79,7 +83,7 @@ final class ZnodeHeap {
      */
     static long bytesWithoutData(String path, @Nullable List<Acl> acl, boolean indexed, boolean ephemeral) {
         return RECORD_BYTES
-                + excess(overhead(path, acl, false, 0))
+                + excess(path, acl)
                 + (indexed ? indexEntryBytes(path) : 0)
                 + (ephemeral ? deletionBytes(BinaryWriter.utf8Length(path) + PackedAcl.encodedBytes(acl)) : 0);
     }
@@ -115,7 +119,8 @@ final class ZnodeHeap {
      */
     static long overhead(String path, @Nullable List<Acl> acl, boolean ephemeral, long ephemeralChildren) {
         int pathBytes = BinaryWriter.utf8Length(path);
-        long bytes = (pathBytes == path.length() ? 2L : 4L) * path.length() + PackedAcl.heapBytes(acl);
+        long bytes = (pathBytes == path.length() ? ASCII_CHAR_BYTES : WIDE_CHAR_BYTES) * path.length()
+                + PackedAcl.heapBytes(acl);
         if (ephemeral) {
             return bytes + OWNER_INDEX_BYTES + deletionBytes(pathBytes + PackedAcl.encodedBytes(acl));
         }
@@ -138,6 +143,12 @@ final class ZnodeHeap {
     /** Returns how much of a znode's path and ACL overhead counts against quotas. */
     static long excess(long overhead) {
         return Math.max(0, overhead - ORDINARY_OVERHEAD_BYTES);
+    }
+
+    /** Checks an upper bound first, which avoids scanning an ordinary path for non-ASCII characters. */
+    private static long excess(String path, @Nullable List<Acl> acl) {
+        long overheadMax = WIDE_CHAR_BYTES * path.length() + PackedAcl.heapBytes(acl);
+        return excess(overheadMax) == 0 ? 0 : excess(overhead(path, acl, false, 0));
     }
 
     private static long deletionBytes(int recorded) {

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class ZnodeKeyDecoderTest {
-    private static final String ALPHABET = "\1\1\1/aab.\u20ac\2";
+    private static final String ALPHABET = "\1\1\1/aab.\u20ac\2~\177";
 
     @Test
     void aKeyGivesTheSameResultsWhateverKeyPrecedesIt() {

@@ -1,11 +1,17 @@
 package io.fluxkeeper.core.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.journal.DiskFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
+import org.h2.mvstore.SFChunk;
 import org.h2.mvstore.WriteBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +70,32 @@ class StateFileTest {
         write(100); // the buffer is kept
         WriteBuffer one = file.getWriteBuffer();
         assertThat(file.getWriteBuffer()).isNotSameAs(one);
+    }
+
+    @Test
+    void aScanReturnsEveryRowWithoutFillingThePageCache() {
+        MVMap<String, byte[]> map = MvStateStore.openMap(store, "rows");
+        List<String> keys =
+                IntStream.range(100_000, 150_000).mapToObj(Integer::toString).toList();
+        keys.forEach(key -> map.put(key, key.getBytes(UTF_8)));
+        store.commit();
+        assertThat(file.getCacheSizeUsed()).as("MiB cached by the commit").isPositive();
+
+        file.readAhead(true);
+        List<String> rows = map.entrySet().stream()
+                .map(row -> row.getKey() + new String(row.getValue(), UTF_8))
+                .toList();
+
+        assertThat(rows).isEqualTo(keys.stream().map(key -> key + key).toList());
+        assertThat(file.getCacheSizeUsed()).as("MiB cached after the scan").isZero();
+    }
+
+    @Test
+    void readingAheadReportsTheEndOfTheFile() {
+        file.readAhead(true);
+
+        assertThatThrownBy(() -> file.readFully((SFChunk) null, file.size() - 10, 11))
+                .hasMessageContaining("the file ends at byte " + file.size());
     }
 
     private void write(int bytes) {
