@@ -54,6 +54,10 @@ class BackupUnderLoad {
     /** On two cores, JIT compilation competes with the writes for this long. */
     private static final int WARM_UP_SECONDS = 120;
 
+    private static final int WARM_UP_WRITES = Math.max(PacedWrites.ZNODES, WARM_UP_SECONDS * PACE);
+    private static final int BACKUP_SECONDS_MAX = 30;
+    private static final int WRITES_MAX = WARM_UP_WRITES + BACKUP_SECONDS_MAX * PACE;
+
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String SETTING = "/setting";
 
@@ -117,11 +121,10 @@ class BackupUnderLoad {
         Set<Watcher.Event.KeeperState> states = ConcurrentHashMap.newKeySet();
         try (ZooKeeper zooKeeper =
                 new ZooKeeper("127.0.0.1:" + ports.get(3), 40_000, event -> states.add(event.getState()))) {
-            PacedWrites writes = new PacedWrites(writer, PACE + PACE / 5, SEED);
+            PacedWrites writes = new PacedWrites(writer, PACE + PACE / 5, WRITES_MAX, SEED);
             Backup backup;
             try (writes) {
-                await().atMost(PATIENCE)
-                        .until(() -> writes.acknowledged() > Math.max(PacedWrites.ZNODES, WARM_UP_SECONDS * PACE));
+                await().atMost(PATIENCE).until(() -> writes.acknowledged() > WARM_UP_WRITES);
                 Zxid acknowledged = writer.lastSeen();
                 backup = backUp(writes);
                 assertThat(backup.zxid).isStrictlyBetween(acknowledged, writer.lastSeen());

@@ -40,6 +40,7 @@ class LargeTrees {
     private static final int ZNODES = Integer.getInteger("scale.znodes", 10_000_000);
     private static final int START_SECONDS_MAX = Integer.getInteger("scale.startSecondsMax", 30);
     private static final int WRITES_A_SECOND = Integer.getInteger("scale.pace", 500);
+    private static final int WRITES_MAX = 1_500_000;
 
     /** More megabytes than a leader keeps for a returning peer. */
     private static final int MISSED_WRITES = 300;
@@ -99,7 +100,7 @@ class LargeTrees {
             FluxkeeperClient client = connect(leader);
             client.raw().create(PacedWrites.TOP, null).block(PATIENCE);
 
-            try (PacedWrites writes = new PacedWrites(client, WRITES_A_SECOND, 1)) {
+            try (PacedWrites writes = new PacedWrites(client, WRITES_A_SECOND, WRITES_MAX, 1)) {
                 transferTo(third, "an empty peer", writes);
                 third.kill();
                 Flux.range(0, MISSED_WRITES)

@@ -27,7 +27,6 @@ final class PacedWrites implements AutoCloseable {
     static final int ZNODES = 50_000;
 
     private static final int UNDER_WAY_MAX = 800;
-    private static final int WRITES_MAX = 1_500_000;
     private static final long PAUSE_NANOS = 2_000_000;
 
     /** The state of a znode. */
@@ -49,16 +48,17 @@ final class PacedWrites implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stopped;
 
-    PacedWrites(FluxkeeperClient client, int perSecond, long seed) {
+    /** @param writesMax bounds the memory used, since every response is kept */
+    PacedWrites(FluxkeeperClient client, int perSecond, int writesMax, long seed) {
         this.client = client;
         this.random = new SplittableRandom(seed);
-        thread = new Thread(() -> run(perSecond), "paced-writes");
+        thread = new Thread(() -> run(perSecond, writesMax), "paced-writes");
         thread.start();
     }
 
-    private void run(int perSecond) {
+    private void run(int perSecond, int writesMax) {
         long start = System.nanoTime();
-        for (int n = 0; n < WRITES_MAX && !stopped && failures.isEmpty(); n++) {
+        for (int n = 0; n < writesMax && !stopped && failures.isEmpty(); n++) {
             while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(n) / perSecond) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
