@@ -46,11 +46,12 @@ public final class PathLimits {
     }
 
     /** Sanitizes and shortens a path for use in a message. */
-    static String shown(String path) {
+    public static String shown(String path) {
         return LogSanitizer.sanitize(path, SHOWN_CHARACTERS_MAX);
     }
 
-    private static @Nullable String violation(String path) {
+    /** Describes the limit that the path exceeds; null if there is none. */
+    public static @Nullable String violation(String path) {
         if (path.length() > CHARACTERS_MAX) {
             return "A path must have at most " + CHARACTERS_MAX + " characters, not " + path.length();
         }

@@ -84,14 +84,12 @@ public final class ImportZooKeeperCommand extends Tool {
         ZooKeeperConversion conversion =
                 new ZooKeeperConversion(new ZooKeeperData(data, logs, acceptLoss, console::println).read());
         console.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
-                + Long.toHexString(conversion.last().value()));
+                + Long.toHexString(conversion.last().value()) + " (" + conversion.last() + ")");
         console.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
         printSizing(conversion, console);
         List<String> problems = conversion.problems;
-        problems.stream().limit(SHOWN_MAX).forEach(problem -> console.println("cannot import: " + problem));
-        if (problems.size() > SHOWN_MAX) {
-            console.println("and " + (problems.size() - SHOWN_MAX) + " more");
-        }
+        printFirst("warning: clients cannot recreate or add children to ", conversion.oversizedPaths, console);
+        printFirst("cannot import: ", problems, console);
         Path file = out;
         if (dryRun || file == null) {
             return;
@@ -107,7 +105,15 @@ public final class ImportZooKeeperCommand extends Tool {
                 new BackupReader(written).read(chunk -> {});
             }
         });
-        console.println("wrote and verified " + file + "; restore it with fluxkeeper server restore " + file);
+        console.println("wrote and verified " + file + "; restore it with fluxkeeper server restore " + file
+                + " and the peer's --config or flags");
+    }
+
+    private static void printFirst(String prefix, List<String> lines, TerminalOutput console) {
+        lines.stream().limit(SHOWN_MAX).forEach(line -> console.println(prefix + line));
+        if (lines.size() > SHOWN_MAX) {
+            console.println("and " + (lines.size() - SHOWN_MAX) + " more");
+        }
     }
 
     private static void printSizing(ZooKeeperConversion conversion, TerminalOutput console) {

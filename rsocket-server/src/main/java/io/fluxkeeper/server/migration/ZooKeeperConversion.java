@@ -3,6 +3,7 @@ package io.fluxkeeper.server.migration;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.admission.PathLimits;
 import io.fluxkeeper.core.backup.BackupWriter;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.Operation;
@@ -45,6 +46,9 @@ final class ZooKeeperConversion {
 
     /** The znodes that cannot be imported, each with the reason. */
     final List<String> problems = new ArrayList<>();
+
+    /** The imported znodes whose paths exceed {@link PathLimits}, each with the limit. */
+    final List<String> oversizedPaths = new ArrayList<>();
 
     /** The number of ephemeral znodes skipped. */
     int ephemerals;
@@ -93,6 +97,10 @@ final class ZooKeeperConversion {
         byte[] data = Objects.requireNonNullElse(znode.data, new byte[0]);
         bytes += path.length() + data.length;
         largest.add(path, data.length);
+        String violation = PathLimits.violation(path);
+        if (violation != null) {
+            oversizedPaths.add(PathLimits.shown(path) + ": " + violation);
+        }
         newest = Math.max(newest, Math.max(znode.ctime, znode.mtime));
         if (EntryBlobs.isBlob(path, data)) {
             blobRefs.put(path, addBlob(znode.mzxid, data));

@@ -91,7 +91,8 @@ final class BackupCommand extends Tool {
         } catch (SSLException handshake) {
             throw new IOException(
                     "TLS with " + admin.address() + " failed (" + handshake.getMessage()
-                            + "); check --ca or FLUXKEEPER_CA, or pass --ca '' if the port has no TLS",
+                            + "); check that this is the admin port, then --ca or FLUXKEEPER_CA, and any --cert;"
+                            + " pass --ca '' if the port has no TLS",
                     handshake);
         } finally {
             connection.disconnect();

@@ -273,6 +273,12 @@ class ZooCfgTest {
         assertThat(config.toString()).doesNotContain(password);
     }
 
+    @Test
+    void anEscapedDollarSignIsExplained() throws IOException {
+        assertThat(converted("secureClientPort=2281\nssl.keyStore.password=$ecret"))
+                .anyMatch(line -> line.startsWith("# tls.keyPassword: $ is escaped"));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

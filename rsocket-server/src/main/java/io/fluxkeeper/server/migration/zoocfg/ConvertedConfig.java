@@ -40,6 +40,9 @@ final class ConvertedConfig {
         // of a path segment has no escape syntax, so its $ is written as the default value of a variable.
         String escaped = text.replace("${", "$${")
                 .replaceAll("(?<=^|/)\\$(?=[A-Za-z_])", Matcher.quoteReplacement("${DOLLAR_SIGN:$}"));
+        if (!escaped.equals(text)) {
+            note(key.name(), "$ is escaped, so that the peer does not expand it as a variable");
+        }
         boolean plain = text.matches("[\\w/][\\w./,-]*") && !text.equalsIgnoreCase("null");
         setYaml(key, plain ? text : IdentityFormat.quote(escaped));
     }

@@ -105,6 +105,11 @@ class BackupOptionsIT {
     }
 
     @Test
+    void aFailedHandshakeNamesTheLikelyCauses() throws Exception {
+        assertThat(backUp(Map.of(), "--tls")).contains("TLS with", "admin port", "--ca", "--cert");
+    }
+
+    @Test
     void sendsAUsersToken() throws Exception {
         assertThat(backUp(Map.of("FLUXKEEPER_AUTH", "user:nobody:wrong"), "--ca", ca))
                 .contains("rejected the request")

@@ -149,7 +149,9 @@ class ExportTest {
             assertThatThrownBy(() -> tool(EXPORT, backup, "--out", wrong))
                     .hasMessageContaining("must be ZooKeeper's dataDir");
         }
-        assertThat(tool(EXPORT, backup, "--out", directory, "--dry-run")).contains("not exported");
+        assertThat(tool(EXPORT, backup, "--out", directory, "--dry-run"))
+                .contains("not exported")
+                .containsPattern("zxid 0x\\p{XDigit}+ \\(\\d+:\\d+\\)");
         assertThat(files.toFile().list()).containsExactly("log.1");
     }
 

@@ -238,6 +238,20 @@ class ImportTest {
     }
 
     @Test
+    void reportWarnsOfLongPathsAndSaysHowToRestore() throws Exception {
+        try (RealZooKeeper server = new RealZooKeeper(directory);
+                ZooKeeper client = connect("127.0.0.1:" + server.port())) {
+            client.create("/" + "a".repeat(16_383), null, OPEN, CreateMode.PERSISTENT);
+            client.create("/" + "b".repeat(16_384), null, OPEN, CreateMode.PERSISTENT);
+        }
+
+        // Four built-in znodes and two new ones; opening and closing the session are transactions too.
+        assertThat(importing(directory.resolve("data"), "--out", directory.resolve("backup")))
+                .contains("6 znodes", "zxid 0x4 (0:4)", "add children to /bbb", "at most 16384 characters", "--config")
+                .doesNotContain("/aaa");
+    }
+
+    @Test
     void importPreservesEveryZnode() throws Exception {
         Path old = Files.createDirectory(directory.resolve("old"));
         try (RealZooKeeper server = new RealZooKeeper(old)) {
