@@ -53,9 +53,8 @@ final class ExportReport {
 
     List<String> lines(StateMachine state, long zxid) {
         List<String> lines = new ArrayList<>();
-        lines.add(znodes + " znodes as of zxid 0x"
-                + Long.toHexString(state.applied().value()) + " (" + state.applied() + "); ZooKeeper continues from 0x"
-                + Long.toHexString(zxid));
+        lines.add(znodes + " znodes as of zxid " + ZxidFormat.bothNotations(state.applied())
+                + "; ZooKeeper continues from " + ZxidFormat.hex(zxid));
         lines.add("not exported: " + state.sessionCount() + " sessions, " + ephemerals + " ephemeral znodes, " + users
                 + " users, the member list, the ensemble's settings and the change history");
         lines.add("not exported: TLS, SASL, access.required and access.super; set their equivalents in zoo.cfg");

@@ -83,12 +83,12 @@ public final class ImportZooKeeperCommand extends Tool {
         }
         ZooKeeperConversion conversion =
                 new ZooKeeperConversion(new ZooKeeperData(data, logs, acceptLoss, console::println).read());
-        console.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
-                + Long.toHexString(conversion.last().value()) + " (" + conversion.last() + ")");
+        console.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid "
+                + ZxidFormat.bothNotations(conversion.last()));
         console.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
         printSizing(conversion, console);
         List<String> problems = conversion.problems;
-        printFirst("warning: clients cannot recreate or add children to ", conversion.oversizedPaths, console);
+        printFirst("warning: ", conversion.pathWarnings, console);
         printFirst("cannot import: ", problems, console);
         Path file = out;
         if (dryRun || file == null) {

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.migration;
 
+import static io.fluxkeeper.server.migration.ZxidFormat.hex;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -136,9 +138,5 @@ final class LogReplay {
 
     private void report(String found) {
         problem = problem == null ? found : problem;
-    }
-
-    private static String hex(long zxid) {
-        return "0x" + Long.toHexString(zxid);
     }
 }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class ZooKeeperConversion {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final String CONFIG = "/zookeeper/config";
+    private static final String SHORTEST_CHILD = "/a";
     private static final long NO_ENSEMBLE = 1;
 
     /** The largest value that a peer can serve. */
@@ -47,8 +48,8 @@ final class ZooKeeperConversion {
     /** The znodes that cannot be imported, each with the reason. */
     final List<String> problems = new ArrayList<>();
 
-    /** The imported znodes whose paths exceed {@link PathLimits}, each with the limit. */
-    final List<String> oversizedPaths = new ArrayList<>();
+    /** Describes the creates that ZooKeeper allowed but {@link PathLimits} will reject. */
+    final List<String> pathWarnings = new ArrayList<>();
 
     /** The number of ephemeral znodes skipped. */
     int ephemerals;
@@ -74,6 +75,7 @@ final class ZooKeeperConversion {
     }
 
     private void convert(String path, ZooKeeperZnode znode) {
+        checkPathLimits(path, znode.isEphemeral());
         if (znode.isEphemeral()) {
             ephemerals++;
             return;
@@ -88,6 +90,18 @@ final class ZooKeeperConversion {
         }
     }
 
+    private void checkPathLimits(String path, boolean ephemeral) {
+        String violation = PathLimits.violation(path);
+        String action = ephemeral ? "recreate " : "recreate or add children to ";
+        if (violation == null && !ephemeral) {
+            violation = PathLimits.violation(path + SHORTEST_CHILD);
+            action = "add children to ";
+        }
+        if (violation != null) {
+            pathWarnings.add("clients cannot " + action + PathLimits.shown(path) + ": " + violation);
+        }
+    }
+
     private void keep(String path, ZooKeeperZnode znode) {
         kept.put(StateTable.ZNODES.storedKey(path), znode);
         String parent = ZooKeeperTree.parentOf(path);
@@ -97,10 +111,6 @@ final class ZooKeeperConversion {
         byte[] data = Objects.requireNonNullElse(znode.data, new byte[0]);
         bytes += path.length() + data.length;
         largest.add(path, data.length);
-        String violation = PathLimits.violation(path);
-        if (violation != null) {
-            oversizedPaths.add(PathLimits.shown(path) + ": " + violation);
-        }
         newest = Math.max(newest, Math.max(znode.ctime, znode.mtime));
         if (EntryBlobs.isBlob(path, data)) {
             blobRefs.put(path, addBlob(znode.mzxid, data));

@@ -241,7 +241,7 @@ class ImportTest {
     void reportWarnsOfLongPathsAndSaysHowToRestore() throws Exception {
         try (RealZooKeeper server = new RealZooKeeper(directory);
                 ZooKeeper client = connect("127.0.0.1:" + server.port())) {
-            client.create("/" + "a".repeat(16_383), null, OPEN, CreateMode.PERSISTENT);
+            client.create("/" + "a".repeat(16_381), null, OPEN, CreateMode.PERSISTENT);
             client.create("/" + "b".repeat(16_384), null, OPEN, CreateMode.PERSISTENT);
         }
 
@@ -249,6 +249,20 @@ class ImportTest {
         assertThat(importing(directory.resolve("data"), "--out", directory.resolve("backup")))
                 .contains("6 znodes", "zxid 0x4 (0:4)", "add children to /bbb", "at most 16384 characters", "--config")
                 .doesNotContain("/aaa");
+    }
+
+    @Test
+    void reportWarnsOfLongEphemeralPathsAndOfPathsWithNoRoomForChildren() throws Exception {
+        try (RealZooKeeper server = new RealZooKeeper(directory);
+                ZooKeeper client = connect("127.0.0.1:" + server.port())) {
+            client.create("/" + "a".repeat(16_383), null, OPEN, CreateMode.EPHEMERAL);
+            client.create("/" + "b".repeat(16_384), null, OPEN, CreateMode.EPHEMERAL);
+            client.create("/" + "c".repeat(16_382), null, OPEN, CreateMode.PERSISTENT);
+
+            assertThat(importing(directory.resolve("data"), "--dry-run"))
+                    .contains("2 ephemeral", "cannot recreate /bbb", "cannot add children to /ccc")
+                    .doesNotContain("/aaa");
+        }
     }
 
     @Test
