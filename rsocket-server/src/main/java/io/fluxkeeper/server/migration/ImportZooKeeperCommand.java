@@ -55,7 +55,9 @@ public final class ImportZooKeeperCommand extends Tool {
     @Option(names = "--out", paramLabel = "FILE", description = "The backup file, which must not exist yet.")
     private @Nullable Path out;
 
-    @Option(names = "--dry-run", description = "Only report what can and cannot be imported.")
+    @Option(
+            names = "--dry-run",
+            description = "Only report what can and cannot be imported. Exits with 0 even if --skip is needed.")
     private boolean dryRun;
 
     @Option(names = "--skip", description = "Skip znodes that cannot be imported, instead of failing.")
@@ -87,15 +89,19 @@ public final class ImportZooKeeperCommand extends Tool {
                 + ZxidFormat.bothNotations(conversion.last()));
         console.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
         printSizing(conversion, console);
-        List<String> problems = conversion.problems;
-        printFirst("warning: ", conversion.pathWarnings, console);
-        printFirst("cannot import: ", problems, console);
+        printFirst("warning: ", conversion.pathWarnings.lines(), console);
+        printFirst("cannot import: ", conversion.problems, console);
+        if (!conversion.rejected.isEmpty()) {
+            String summary = "including descendants, " + conversion.rejected.size() + " znodes cannot be imported"
+                    + (skip ? "" : "; use --skip to omit them");
+            if (!skip && !dryRun) {
+                throw new IOException(summary);
+            }
+            console.println(summary);
+        }
         Path file = out;
         if (dryRun || file == null) {
             return;
-        }
-        if (!problems.isEmpty() && !skip) {
-            throw new IOException(problems.size() + " znodes cannot be imported; use --skip to omit them");
         }
         AtomicNewFile.write(file, unfinished -> {
             try (OutputStream to = new BufferedOutputStream(Files.newOutputStream(unfinished), BUFFER_BYTES)) {

@@ -124,7 +124,7 @@ final class LogReplay {
         } else if (logged == 0) {
             report("the logs hold no transaction, so all writes after the snapshot would be missing");
         } else if (logged < known) {
-            report("the logs end at " + hex(logged) + ", before the snapshot at " + hex(known));
+            report("the logs end at " + hex(logged) + ", but the snapshot has changes up to " + hex(known));
         } else if (tree.loggedDigest != null && !TreeDigest.matches(tree.znodes, tree.loggedDigest)) {
             report(
                     "the znodes do not match the digest in ZooKeeper's log, so a log is missing or from another ensemble");

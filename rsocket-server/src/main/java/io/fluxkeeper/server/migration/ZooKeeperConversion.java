@@ -3,7 +3,6 @@ package io.fluxkeeper.server.migration;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.admission.PathLimits;
 import io.fluxkeeper.core.backup.BackupWriter;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.Operation;
@@ -29,9 +28,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -39,17 +40,18 @@ import org.jspecify.annotations.Nullable;
 final class ZooKeeperConversion {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final String CONFIG = "/zookeeper/config";
-    private static final String SHORTEST_CHILD = "/a";
     private static final long NO_ENSEMBLE = 1;
 
     /** The largest value that a peer can serve. */
     private static final int VALUE_BYTES_MAX = FifoRequest.BYTES_MAX;
 
-    /** The znodes that cannot be imported, each with the reason. */
+    /** The roots of the subtrees that cannot be imported, each with the reason. */
     final List<String> problems = new ArrayList<>();
 
-    /** Describes the creates that ZooKeeper allowed but {@link PathLimits} will reject. */
-    final List<String> pathWarnings = new ArrayList<>();
+    /** All paths in the subtrees that cannot be imported. */
+    final Set<String> rejected = new HashSet<>();
+
+    final PathWarnings pathWarnings = new PathWarnings();
 
     /** The number of ephemeral znodes skipped. */
     int ephemerals;
@@ -75,9 +77,13 @@ final class ZooKeeperConversion {
     }
 
     private void convert(String path, ZooKeeperZnode znode) {
-        checkPathLimits(path, znode.isEphemeral());
+        pathWarnings.check(path, znode.isEphemeral());
         if (znode.isEphemeral()) {
             ephemerals++;
+            return;
+        }
+        if (rejected.contains(ZooKeeperTree.parentOf(path))) {
+            rejected.add(path);
             return;
         }
         String why = importProblem(path, znode);
@@ -86,19 +92,8 @@ final class ZooKeeperConversion {
         } else if (ZnodeTree.BUILT_IN.contains(path)) {
             throw new IllegalArgumentException(path + " cannot be imported or skipped: " + why);
         } else {
+            rejected.add(path);
             problems.add(path + ": " + why);
-        }
-    }
-
-    private void checkPathLimits(String path, boolean ephemeral) {
-        String violation = PathLimits.violation(path);
-        String action = ephemeral ? "recreate " : "recreate or add children to ";
-        if (violation == null && !ephemeral) {
-            violation = PathLimits.violation(path + SHORTEST_CHILD);
-            action = "add children to ";
-        }
-        if (violation != null) {
-            pathWarnings.add("clients cannot " + action + PathLimits.shown(path) + ": " + violation);
         }
     }
 

@@ -274,6 +274,12 @@ class ZooCfgTest {
     }
 
     @Test
+    void theContainerIntervalNamesItsSetting() throws IOException {
+        assertThat(converted("clientPort=2181\nznode.container.checkIntervalMs=1000"))
+                .anyMatch(line -> line.contains("checkIntervalMs") && line.contains("containerCheckMillis"));
+    }
+
+    @Test
     void anEscapedDollarSignIsExplained() throws IOException {
         assertThat(converted("secureClientPort=2281\nssl.keyStore.password=$ecret"))
                 .anyMatch(line -> line.startsWith("# tls.keyPassword: $ is escaped"));

@@ -79,7 +79,13 @@ final class RemainingKeys {
                     "not needed; watches are limited by limits.watchBytesMax"),
             explained("extendedTypesEnabled", "not needed; TTL znodes are always enabled"),
             explained("emulate353TTLNodes", "not supported; recreate the TTL znodes that ZooKeeper 3.5.3 wrote"),
-            explained("znode.container.*", "not needed; the leader deletes a container after its last child"),
+            explained(
+                    "znode.container.checkIntervalMs",
+                    "not converted; once the ensemble is up, set containerCheckMillis with `fluxkeeper settings`"),
+            explained(
+                    "znode.container.maxNeverUsedIntervalMs",
+                    "not supported; a container that never had a child is kept"),
+            explained("znode.container.maxPerMinute", "not needed; container cleanup has a fixed rate limit"),
             explained("enforceQuota", "not needed; hard quotas are always enforced"),
             explained("digest.enabled", "not needed; peers always compare digests of their state"),
             explained("enableEagerACLCheck", "not needed; ACLs are checked when a write is executed"),

@@ -124,7 +124,7 @@ class ImportFilesTest {
         server.log(logs, 1, 2);
         server.log(elsewhere, 3, 4);
         server.snapshot(data);
-        assertNeedsAcceptLoss("the logs end at 0x2, before the snapshot at 0x4");
+        assertNeedsAcceptLoss("the logs end at 0x2, but the snapshot has changes up to 0x4");
     }
 
     @Test

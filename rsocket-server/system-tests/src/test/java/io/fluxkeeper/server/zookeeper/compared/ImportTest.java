@@ -211,7 +211,7 @@ class ImportTest {
         assertThat(importing(files, "--out", backup, "--skip"))
                 .contains(
                         "/long: the identities of an ACL",
-                        "/long/child: the parent znode is not imported",
+                        "including descendants, 2 znodes cannot be imported",
                         "takes 1 MiB of the heap: each peer needs -Xmx256m");
         try (RestoredPeers peers = new RestoredPeers(directory, "multi-paxos")) {
             peers.restore(1, backup);
@@ -263,6 +263,33 @@ class ImportTest {
                     .contains("2 ephemeral", "cannot recreate /bbb", "cannot add children to /ccc")
                     .doesNotContain("/aaa");
         }
+    }
+
+    @Test
+    void reportNamesEachAffectedSubtreeOnce() throws Exception {
+        try (RealZooKeeper server = new RealZooKeeper(directory);
+                ZooKeeper client = connect("127.0.0.1:" + server.port())) {
+            createChain(client, "/" + "a".repeat(16_384), 30);
+            createChain(client, "/" + "b".repeat(16_384), 1);
+            createChain(client, "/zookeeper/members", 30);
+            createChain(client, "/zookeeper/users", 1);
+            String deepestQuota = createChain(client, "/zookeeper/quota/q", 64);
+            client.create(deepestQuota + "/zookeeper_limits", "count=5".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
+        }
+
+        assertThat(importing(directory.resolve("data"), "--dry-run"))
+                .containsOnlyOnce("to /aaa")
+                .containsOnlyOnce("to /bbb")
+                .containsOnlyOnce("/zookeeper/members")
+                .containsOnlyOnce("/zookeeper/users")
+                .contains("31 znodes cannot be imported; use --skip")
+                .doesNotContain("/zookeeper/quota");
+    }
+
+    /** Creates {@code levels} nested znodes, starting with {@code top}, and returns the deepest path. */
+    private static String createChain(ZooKeeper client, String top, int levels) throws Exception {
+        client.create(top, null, OPEN, CreateMode.PERSISTENT);
+        return levels == 1 ? top : createChain(client, top + "/c", levels - 1);
     }
 
     @Test
