@@ -61,7 +61,7 @@ class HelmChartIT extends Installation {
             jvmOptions=-Xmx2g                           | set memoryMiB
             jvmOptions=-Xms2g                           | set memoryMiB
             storage.size=100Mi                          | storage.size must be at least
-            image.repository=registry:5000/fk:0.4.0     | set image.tag
+            image.repository=registry:5000/fk:0.5.0     | set image.tag
             cpu=2cores                                  | cpu
             backup.schedule=daily                       | schedule
             config.acceptLoss=true                      | config.acceptLoss must not be set
