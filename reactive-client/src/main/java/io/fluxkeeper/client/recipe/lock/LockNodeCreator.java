@@ -7,6 +7,7 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.WriteBarrier;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
@@ -106,7 +107,9 @@ final class LockNodeCreator {
                 .onErrorMap(NoNodeException.class, gone -> new WaitQueue.LockNodeGoneException(spec.toString()))
                 .onErrorResume(
                         OutcomeUnknownException.class,
-                        unknown -> writeBarrier().then(find()).switchIfEmpty(Mono.defer(this::create)));
+                        unknown -> WriteBarrier.of(session, "recovering the lock request for " + spec)
+                                .then(find())
+                                .switchIfEmpty(Mono.defer(this::create)));
     }
 
     /**
@@ -194,19 +197,6 @@ final class LockNodeCreator {
             next = end;
         }
         return new LockNodes(session, List.copyOf(nodes), data, zxid, this::abandonDirectories);
-    }
-
-    /**
-     * Sends a no-op write as a barrier. A session's writes execute in order, so once the barrier completes, the create
-     * whose response was lost has either been applied or never will be.
-     */
-    private Mono<Void> writeBarrier() {
-        return session.raw()
-                .multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
-                // The no-op check fails if the client's root (chroot) was deleted, which is harmless here.
-                .onErrorComplete(NoNodeException.class)
-                .then()
-                .retryWhen(RetryPolicy.of("recovering the lock request for " + spec));
     }
 
     /** Finds this attempt's lock nodes by their unique data; empty if there are none. */

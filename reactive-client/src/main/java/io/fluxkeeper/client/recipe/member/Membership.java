@@ -12,16 +12,15 @@ import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.support.Arguments;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.WriteBarrier;
 import io.fluxkeeper.client.support.Closing;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
-import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -250,21 +249,14 @@ public final class Membership implements AutoCloseable {
                 .onErrorComplete(gone -> gone instanceof NoNodeException || gone instanceof SessionExpiredException);
     }
 
-    /**
-     * Deletes the znode if this session owns it. A create may still be in flight, so this method first sends a no-op
-     * write. A session's writes execute in order, so the create has finished once the no-op completes.
-     */
+    /** Deletes the znode if this session owns it, after any create that is still in flight. */
     private Mono<Void> delete() {
         SessionId last = session;
         if (last == null) {
             return Mono.empty();
         }
         FluxkeeperClient sessionClient = client.inSession(last);
-        return sessionClient
-                .raw()
-                .multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
-                // The no-op check fails if the client's root (chroot) was deleted, which is harmless here.
-                .onErrorComplete(NoNodeException.class)
+        return WriteBarrier.of(sessionClient, "removing the member " + path)
                 .then(sessionClient.raw().exists(path.value()))
                 .filter(stat -> stat.ephemeralOwner().equals(last))
                 .flatMap(ours -> sessionClient.raw().delete(path.value()))
