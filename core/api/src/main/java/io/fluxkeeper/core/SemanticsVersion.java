@@ -99,6 +99,9 @@ public final class SemanticsVersion {
      */
     public static final int NEGATIVE_VERSIONS = 6;
 
+    /** Adds the operations of locks, queues and counters, and the removal of unused lock paths. */
+    public static final int RECIPES = 7;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 
@@ -106,6 +109,6 @@ public final class SemanticsVersion {
 
     /** The newest version that this release supports. It also supports all earlier ones. */
     public static int known() {
-        return REPLY_EVICTION;
+        return RECIPES;
     }
 }

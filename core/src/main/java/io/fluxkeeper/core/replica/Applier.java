@@ -11,6 +11,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.fifo.FifoProcessor;
 import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.recipe.RecipeStreams;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
@@ -39,6 +40,7 @@ final class Applier {
     private final ReadProcessor reads;
     private final SessionProcessor sessions;
     private final Watches watches;
+    private final RecipeStreams recipes;
     private final FifoProcessor fifo;
     private final ConsistencyChecker digests;
     private final BlobLoader values;
@@ -65,6 +67,7 @@ final class Applier {
             ReadProcessor reads,
             SessionProcessor sessions,
             Watches watches,
+            RecipeStreams recipes,
             FifoProcessor fifo,
             ConsistencyChecker digests,
             BlobLoader values,
@@ -75,6 +78,7 @@ final class Applier {
         this.reads = reads;
         this.sessions = sessions;
         this.watches = watches;
+        this.recipes = recipes;
         this.fifo = fifo;
         this.digests = digests;
         this.values = values;
@@ -174,6 +178,7 @@ final class Applier {
         watches.enforcesAcls(context.state.enforcesAcls());
         watches.applied(entry.zxid(), applied.changes());
         fifo.applied(applied.changes());
+        recipes.executed(applied);
         sessions.executed(applied);
         writes.executed(applied);
         context.quotas.executed(applied);

@@ -14,6 +14,7 @@ import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
@@ -42,6 +43,7 @@ import io.fluxkeeper.core.replica.maintenance.TtlReaper;
 import io.fluxkeeper.core.replica.read.ChangeLogReads;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
+import io.fluxkeeper.core.replica.recipe.RecipeStreams;
 import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.session.StallEvictor;
@@ -86,6 +88,7 @@ public final class Replica {
     private final RequestDispatcher dispatcher;
     private final FifoProcessor fifo;
     private final Watches watches;
+    private final RecipeStreams recipes;
     private final ConsistencyChecker digests;
     private final MembershipProcessor members;
     private final Checkpointer checkpointer;
@@ -175,11 +178,12 @@ public final class Replica {
                 state.applied(),
                 new Output());
         watches.enforcesAcls(state.enforcesAcls());
+        recipes = new RecipeStreams(context, attachments, writes, watches, new Output());
         peer.setWatchSources(watches, fifo::watchesOf);
         digests = new ConsistencyChecker(context, effect -> effects.add(effect));
         checkpointer = new Checkpointer(context);
-        applier =
-                new Applier(context, sequencer, writes, reads, sessions, watches, fifo, digests, values, checkpointer);
+        applier = new Applier(
+                context, sequencer, writes, reads, sessions, watches, recipes, fifo, digests, values, checkpointer);
         peerMessages = new PeerMessageDispatcher(context, forwards, writes, reads, sessions, digests);
         evictor = new StallEvictor(context, attachments, watches);
         processors = List.of(
@@ -188,6 +192,7 @@ public final class Replica {
                 sessions,
                 forwards,
                 writes,
+                recipes,
                 reads,
                 digests,
                 fifo,
@@ -238,6 +243,7 @@ public final class Replica {
         return applier.hasDueEntries()
                 || watches.hasMoreToDo()
                 || reads.hasMoreToDo()
+                || recipes.hasMoreToDo()
                 || context.broadcast.hasMoreToDo();
     }
 
@@ -460,7 +466,9 @@ public final class Replica {
     }
 
     private void subscribed(ReplicaInput.Subscribed subscribed) {
-        if (context.shuttingDown || !context.mayRead()) {
+        if (subscribed.request() instanceof RecipeRequest recipe) {
+            recipes.subscribe(subscribed, recipe);
+        } else if (context.shuttingDown || !context.mayRead()) {
             ErrorCode code = context.shuttingDown ? ErrorCode.SHUTTING_DOWN : ErrorCode.NOT_SERVING;
             effects.add(new ReplicaEffect.EndSubscription(
                     subscribed.subscription(),
@@ -476,6 +484,11 @@ public final class Replica {
                     subscribed.identities(),
                     subscribed.flowControlled());
         }
+    }
+
+    private void cancel(long subscription) {
+        watches.cancel(subscription);
+        recipes.cancel(subscription);
     }
 
     private void connectionClosed(long connection) {
@@ -540,6 +553,7 @@ public final class Replica {
         gate.pauseLogLane(true);
         consensus(new Input.SnapshotLoading(true));
         evictor.evict(StallEvictor.LOADING);
+        recipes.stateReplaced();
         unloadTree();
         transfer(Effect.InstallSnapshot.of(snapshot));
         effects.add(new ReplicaEffect.LoadState());
@@ -629,11 +643,12 @@ public final class Replica {
         @Override
         public void onDemanded(ReplicaInput.Demanded input) {
             watches.demand(input.subscription(), input.items());
+            recipes.demand(input.subscription(), input.items());
         }
 
         @Override
         public void onCancelled(ReplicaInput.Cancelled input) {
-            watches.cancel(input.subscription());
+            cancel(input.subscription());
         }
 
         @Override
@@ -675,7 +690,7 @@ public final class Replica {
 
         @Override
         public void onReadFailed(ReplicaInput.ReadFailed input) {
-            values.failed(input.number(), watches::cancel);
+            values.failed(input.number(), Replica.this::cancel);
             gate.failed(input.number(), effects);
             context.broadcast.entryLost(new Zxid(input.name().zxid()));
             readEnded(input.number());

@@ -361,18 +361,24 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
             sessions.touch(attachment);
             return attachment;
         }
-        boolean couldBeKnown = session.value() <= context.state.applied().value();
-        if (couldBeKnown && context.state.session(session) == null) {
-            context.output.reply(handle, sessionExpired(context.state.applied(), session));
-        } else if (context.shuttingDown) {
-            reject(handle, ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN);
-        } else {
-            reject(
-                    handle,
-                    ErrorCode.UNKNOWN_SESSION,
-                    "session " + session + " is not attached on this connection; attach it with session.open first");
-        }
+        context.output.reply(handle, notAttached(context, session));
         return null;
+    }
+
+    /** The error for a request whose session is not attached on its connection. */
+    public static Refused notAttached(ReplicaContext context, SessionId session) {
+        Zxid applied = context.state.applied();
+        boolean couldBeKnown = session.value() <= applied.value();
+        if (couldBeKnown && context.state.session(session) == null) {
+            return sessionExpired(applied, session);
+        }
+        return context.shuttingDown
+                ? Refused.of(applied, ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN)
+                : Refused.of(
+                        applied,
+                        ErrorCode.UNKNOWN_SESSION,
+                        "session " + session
+                                + " is not attached on this connection; attach it with session.open first");
     }
 
     public static Refused sessionExpired(Zxid applied, SessionId session) {

@@ -219,10 +219,31 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
                         null);
     }
 
+    @Override
+    public Outcome onClaim(Transaction.Claim claim) {
+        LiveSession live = sessions.get(claim.session());
+        if (live == null || live.session().generation() != claim.generation()) {
+            return Outcome.answer(new ServerReply.MultiDone(zxid, List.of()));
+        }
+        TreePlan plan = planFor(claim.session()).withAuthorizer(authorizerFor(claim.identities()));
+        Refused refused = plan.claim(claim.queue(), claim.consumer(), claim.count());
+        return refused != null
+                ? Outcome.answer(refused)
+                : new Outcome(new ServerReply.MultiDone(zxid, plan.results()), plan, null, null, null, null, null);
+    }
+
+    private boolean hasRecipes() {
+        return sessions.settings().semanticsVersion() >= SemanticsVersion.RECIPES;
+    }
+
     private TreePlan planOf(@Nullable WriteStamp stamp) {
-        SessionId session = stamp == null ? SessionId.NONE : stamp.session();
+        return planFor(stamp == null ? SessionId.NONE : stamp.session());
+    }
+
+    private TreePlan planFor(SessionId session) {
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
-                .withBlobs(values);
+                .withBlobs(values)
+                .pruningLocks(hasRecipes());
         return sessions.settings().semanticsVersion() >= SemanticsVersion.QUOTAS ? plan.withinQuotas() : plan;
     }
 
@@ -304,7 +325,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     }
 
     private Outcome ended(SessionId session, @Nullable WriteStamp recordUnder) {
-        TreePlan plan = tree.plan(zxid, timeMillis, session, 0);
+        TreePlan plan = tree.plan(zxid, timeMillis, session, 0).pruningLocks(hasRecipes());
         plan.deleteEphemerals();
         return new Outcome(new ServerReply.SessionClosed(zxid), plan, recordUnder, null, session, null, null);
     }

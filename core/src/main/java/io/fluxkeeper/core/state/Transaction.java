@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.tree.RecipeGrowth;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -70,6 +71,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         R onWrite(Write body);
 
         R onWhen(When body);
+
+        R onClaim(Claim body);
 
         R onOpenSession(OpenSession body);
 
@@ -158,6 +161,37 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         @Override
         public <R> R handledBy(Handler<R> handler) {
             return handler.onWhen(this);
+        }
+    }
+
+    /**
+     * Claims a queue's next due elements for a consumer. The consumer's peer submits it when the consumer has demand.
+     * It needs no cxid, because the claims that it made can be read from the tree. Requires {@link SemanticsVersion#RECIPES}.
+     *
+     * @param generation the session's generation; the transaction has no effect if the session has moved since
+     * @param consumer the consumer's token
+     */
+    public record Claim(
+            SessionId session, long generation, ZnodePath queue, Zxid consumer, int count, List<Identity> identities)
+            implements Body {
+        /** The maximum number of elements that one transaction claims. */
+        public static final int COUNT_MAX = 100;
+
+        public Claim {
+            if (count < 1 || count > COUNT_MAX) {
+                throw new IllegalArgumentException(
+                        "a transaction must claim 1 to " + COUNT_MAX + " elements, not " + count);
+            }
+        }
+
+        @Override
+        public List<Operation> operations() {
+            return RecipeGrowth.ofClaims(queue, count);
+        }
+
+        @Override
+        public <R> R handledBy(Handler<R> handler) {
+            return handler.onClaim(this);
         }
     }
 

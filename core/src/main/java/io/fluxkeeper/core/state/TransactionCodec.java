@@ -53,6 +53,7 @@ public final class TransactionCodec {
     private static final int DELETE_EXPIRED = 11;
     private static final int WHEN = 12;
     private static final int TRUNCATE_CHANGE_LOG = 13;
+    private static final int CLAIM = 14;
 
     /** The minimum encoded size of a setting's name and value. */
     private static final int CHANGE_BYTES_MIN = Integer.BYTES + Long.BYTES;
@@ -83,7 +84,8 @@ public final class TransactionCodec {
 
     /** Whether the transaction is a client's write to the tree. */
     public static boolean isWrite(byte[] encoded) {
-        return encoded.length > KIND_AT && (encoded[KIND_AT] == WRITE || encoded[KIND_AT] == WHEN);
+        return encoded.length > KIND_AT
+                && (encoded[KIND_AT] == WRITE || encoded[KIND_AT] == WHEN || encoded[KIND_AT] == CLAIM);
     }
 
     /** Whether the transaction needs a newer semantics version than {@link SemanticsVersion#FOUNDING}. */
@@ -100,6 +102,8 @@ public final class TransactionCodec {
             return SemanticsVersion.TTL;
         } else if (body instanceof When) {
             return SemanticsVersion.CONDITIONS;
+        } else if (body instanceof Transaction.Claim) {
+            return SemanticsVersion.RECIPES;
         } else if (body instanceof TruncateChangeLog) {
             return SemanticsVersion.CHANGE_LOG_TRUNCATION;
         }
@@ -169,6 +173,8 @@ public final class TransactionCodec {
             return REFUSED_WRITE;
         } else if (body instanceof When) {
             return WHEN;
+        } else if (body instanceof Transaction.Claim) {
+            return CLAIM;
         } else if (body instanceof TruncateChangeLog) {
             return TRUNCATE_CHANGE_LOG;
         }
@@ -188,6 +194,12 @@ public final class TransactionCodec {
             OperationCodec.writeOptionalOperations(out, choice.then());
             OperationCodec.writeOptionalOperations(out, choice.otherwise());
             writeIdentities(out, choice.identities());
+        } else if (body instanceof Transaction.Claim claim) {
+            out.writeLong(claim.session().value()).writeLong(claim.generation());
+            out.writeString(claim.queue().value())
+                    .writeLong(claim.consumer().value())
+                    .writeInt(claim.count());
+            writeIdentities(out, claim.identities());
         } else if (body instanceof OpenSession open) {
             out.writeInt(open.timeoutMillis()).writeBytes(open.passwordHash());
         } else if (body instanceof AttachSession attach) {
@@ -229,6 +241,14 @@ public final class TransactionCodec {
                         ConditionCodec.read(in),
                         OperationCodec.readOptionalOperations(in),
                         OperationCodec.readOptionalOperations(in),
+                        WRITERS.read(in));
+            case CLAIM ->
+                new Transaction.Claim(
+                        new SessionId(in.readLong()),
+                        in.readLong(),
+                        new ZnodePath(in.readString()),
+                        new Zxid(in.readLong()),
+                        in.readInt(),
                         WRITERS.read(in));
             case OPEN_SESSION -> new OpenSession(in.readInt(), in.readBytes());
             case ATTACH_SESSION -> new AttachSession(new SessionId(in.readLong()), in.readBytes());

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -173,6 +174,12 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     @Override
     public Boolean onCheck(ZnodeTree unused, Operation.Check check) {
         return false;
+    }
+
+    @Override
+    public Boolean onRecipe(ZnodeTree unused, RecipeOperation operation) {
+        int before = parts.size();
+        return add(RecipeGrowth.of(operation, tree)).parts.size() > before;
     }
 
     private boolean addPart(Operation operation, long bytes, int znodes, long excess) {

@@ -2,9 +2,11 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
@@ -61,6 +63,11 @@ public final class TreePlan {
         public @Nullable Refused onSetAcl(TreePlan plan, Operation.SetAcl set) {
             return plan.setAcl(set);
         }
+
+        @Override
+        public @Nullable Refused onRecipe(TreePlan plan, RecipeOperation operation) {
+            return plan.recipes().plan(operation);
+        }
     };
 
     /** Up to this many planned znodes are searched linearly; most transactions touch one or two. */
@@ -91,6 +98,12 @@ public final class TreePlan {
     private int ephemeralsAdded;
 
     private int parentsAdded;
+
+    /** Plans this transaction's recipe operations; null until the first one. */
+    private @Nullable RecipePlan recipes;
+
+    /** Whether a lock's directory goes with its last node; see {@link LockPlan#prune}. */
+    private boolean prunesLocks;
 
     /** Plans this transaction's subtree deletions; null until the first one. */
     private @Nullable SubtreeDeletion subtrees;
@@ -159,6 +172,28 @@ public final class TreePlan {
         return this;
     }
 
+    /** Makes the end of a session, and Curator's release of a lock, delete the lock directories that become unused. */
+    public TreePlan pruningLocks(boolean enabled) {
+        prunesLocks = enabled;
+        return this;
+    }
+
+    private RecipePlan recipes() {
+        if (recipes == null) {
+            recipes = new RecipePlan(new PlanSteps(this, tree, access, zxid, timeMillis, session));
+        }
+        return recipes;
+    }
+
+    /**
+     * Plans to claim a queue's next elements for a consumer of this session.
+     *
+     * @return the rejection, or null on success
+     */
+    public @Nullable Refused claim(ZnodePath queue, Zxid consumer, int count) {
+        return recipes().claim(queue, consumer, count);
+    }
+
     /** See {@link WriteAuthorizer#denied}. */
     public @Nullable String denied() {
         return access.denied();
@@ -186,6 +221,7 @@ public final class TreePlan {
             Znode znode = tree.get(path.value());
             if (znode != null) {
                 delete(path, znode);
+                pruneAbove(path);
             }
         }
     }
@@ -250,7 +286,7 @@ public final class TreePlan {
         return this;
     }
 
-    private Znode toBlobIfLarge(String path, Znode written) {
+    Znode toBlobIfLarge(String path, Znode written) {
         return values == null ? written : values.withBlobRef(path, written);
     }
 
@@ -313,14 +349,31 @@ public final class TreePlan {
         Znode znode = toBlobIfLarge(
                 path,
                 Znode.created(create.data(), create.acl(), zxid, timeMillis, create.mode(), create.ttl(), session));
-        put(parentPath, parent.withChildCreated(zxid));
-        put(path, znode);
-        ephemeralsAdded += ephemeral ? 1 : 0;
-        ZnodePath created = new ZnodePath(path);
-        Stat stat = znode.stat();
-        results.add(new OperationResult.Created(created, stat));
-        changed(ChangeType.CREATED, created, stat, znode, create.data(), parent.acl());
+        results.add(insert(new ZnodePath(path), znode, create.data(), parentPath, parent));
         return null;
+    }
+
+    /** Plans to add a znode, without any checks. */
+    OperationResult.Created insert(
+            ZnodePath path, Znode znode, byte @Nullable [] written, String parentPath, Znode parent) {
+        put(parentPath, parent.withChildCreated(zxid));
+        put(path.value(), znode);
+        ephemeralsAdded += znode.isEphemeral() ? 1 : 0;
+        Stat stat = znode.stat();
+        changed(ChangeType.CREATED, path, stat, znode, written, parent.acl());
+        return new OperationResult.Created(path, stat);
+    }
+
+    /** Plans a new version of a znode whose data is not from this log entry, without any checks. */
+    void replace(ZnodePath path, Znode znode) {
+        Planned slot = slotFor(path.value());
+        put(slot, znode);
+        changed(ChangeType.DATA_CHANGED, path, znode.stat(), znode, null, parentAcl(path.value(), slot));
+    }
+
+    /** Counts a missing parent that this transaction creates, and returns whether it is within the limit. */
+    boolean countParent() {
+        return ++parentsAdded <= PARENTS_MAX;
     }
 
     /** Returns the path itself if it exists, otherwise its nearest existing ancestor. */
@@ -342,7 +395,7 @@ public final class TreePlan {
             if (parent == null || parent.isEphemeral()) {
                 return rejectEphemeralParent(create.path(), above);
             }
-            if (++parentsAdded > PARENTS_MAX) {
+            if (!countParent()) {
                 return refused(
                         ErrorCode.BAD_ARGUMENTS,
                         create.path(),
@@ -380,14 +433,14 @@ public final class TreePlan {
         return refused(ErrorCode.NODE_EXISTS, path, path + " exists already");
     }
 
-    private Refused rejectEphemeralParent(String path, String ephemeral) {
+    Refused rejectEphemeralParent(String path, String ephemeral) {
         return refused(
                 ErrorCode.NO_CHILDREN_FOR_EPHEMERALS,
                 path,
                 path + " cannot be created: " + ephemeral + " is ephemeral and has no children");
     }
 
-    private @Nullable Refused checkEphemeral(String path) {
+    @Nullable Refused checkEphemeral(String path) {
         if (session.value() == 0) {
             return refused(
                     ErrorCode.BAD_ARGUMENTS, path, path + " cannot be ephemeral: the write belongs to no session");
@@ -446,8 +499,20 @@ public final class TreePlan {
             return refused(ErrorCode.NOT_EMPTY, path, path + " cannot be deleted: it has " + children);
         }
         delete(delete.path(), znode);
+        // Our older clients delete their directories themselves, and a recursive delete expects the parent to remain.
+        if (znode.isEphemeral()
+                && znode.ephemeralOwner().equals(session)
+                && LockNodeName.isCurators(delete.path().name())) {
+            pruneAbove(delete.path());
+        }
         results.add(new OperationResult.Deleted(PreviousValue.of(delete, znode)));
         return null;
+    }
+
+    private void pruneAbove(ZnodePath deleted) {
+        if (prunesLocks && LockNodeName.orTwin(deleted.value()) != null) {
+            recipes().locks().prune(ZnodeTree.parentOf(deleted.value()));
+        }
     }
 
     private @Nullable Refused deleteSubtree(Operation.DeleteSubtree delete) {
@@ -583,7 +648,7 @@ public final class TreePlan {
      * @param count the change in the number of znodes
      * @param bytes the change in data size
      */
-    private @Nullable Refused checkQuota(String path, int count, int bytes) {
+    @Nullable Refused checkQuota(String path, int count, int bytes) {
         if (!withinQuotas || tree.quotas().isEmpty() && !setsLimits) {
             return null; // the common case
         }

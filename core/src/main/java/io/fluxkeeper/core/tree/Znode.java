@@ -178,7 +178,12 @@ public final class Znode {
         return withContent(ref);
     }
 
-    private Znode withContent(Object held) {
+    /** Returns a copy with the data or blob reference of another znode. */
+    Znode withContentOf(Znode other) {
+        return withContent(other.data);
+    }
+
+    private Znode withContent(@Nullable Object held) {
         return new Znode(
                 held, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, ephemeralOwner);
     }

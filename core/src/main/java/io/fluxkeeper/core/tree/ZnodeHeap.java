@@ -2,6 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.binary.ArrayHeap;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.PackedAcl;
@@ -85,6 +86,7 @@ final class ZnodeHeap {
         return RECORD_BYTES
                 + excess(path, acl)
                 + (indexed ? indexEntryBytes(path) : 0)
+                + (ephemeral && LockNodeName.orTwin(path) != null ? LockIndex.NODE_BYTES + path.length() : 0)
                 + (ephemeral ? deletionBytes(BinaryWriter.utf8Length(path) + PackedAcl.encodedBytes(acl)) : 0);
     }
 

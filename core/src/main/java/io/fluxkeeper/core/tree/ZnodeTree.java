@@ -45,6 +45,8 @@ public final class ZnodeTree {
     /** The TTL znodes without children, ordered by expiry time. */
     private final TreeSet<Expiry> expiries = new TreeSet<>();
 
+    private final LockIndex locks = new LockIndex();
+
     /** The number of znodes with an ACL. While it is 0, permission checks can be skipped. */
     private int restricted;
 
@@ -196,6 +198,10 @@ public final class ZnodeTree {
         return quotas;
     }
 
+    public LockIndex locks() {
+        return locks;
+    }
+
     public ZnodeDataSource values() {
         return values;
     }
@@ -289,6 +295,7 @@ public final class ZnodeTree {
                 remove(znodes.cached(entry), sink);
             }
             trackOwner(path, before, after);
+            locks.changed(path, before, after);
             trackContainer(path, before, after);
             trackExpiry(path, before, after);
             quotas.changed(path, after);
@@ -494,6 +501,7 @@ public final class ZnodeTree {
     private void addRestored(String path, Znode znode, long hash) {
         count(znodes.addUncached(path, znode, hash), 1);
         trackOwner(path, null, znode);
+        locks.changed(path, null, znode);
         trackContainer(path, null, znode);
         trackExpiry(path, null, znode);
         quotas.changed(path, znode);

@@ -74,6 +74,9 @@ final class SendBudget {
     private long used;
     private long tick;
 
+    /** Whether {@link #hasRoom} has refused a connection without a backlog since the last tick. */
+    private boolean exhausted;
+
     /**
      * Creates a budget of {@code max} bytes.
      *
@@ -101,6 +104,13 @@ final class SendBudget {
         subscription.bytesReserved += bytes;
         add(account, bytes);
         return true;
+    }
+
+    /** Whether an item fits, for a sender that asks again instead of waiting in the queue. */
+    boolean hasRoom(Account account, long bytes) {
+        boolean fits = fits(account, bytes);
+        exhausted |= !fits && account.aboveAllowance() == 0;
+        return fits;
     }
 
     private boolean fits(Account account, long bytes) {
@@ -134,7 +144,7 @@ final class SendBudget {
         }
     }
 
-    private void add(Account account, long bytes) {
+    void add(Account account, long bytes) {
         long before = account.aboveAllowance();
         account.unsent += bytes;
         account.peak = Math.max(account.peak, account.unsent);
@@ -240,14 +250,15 @@ final class SendBudget {
     List<Account> tick(long now) {
         tick = now;
         List<Account> stalled = new ArrayList<>(0);
-        if (firstWaiting() != null && !canResume()) {
+        if (exhausted || firstWaiting() != null && !canResume()) {
             for (Account account : holders) {
-                if (now - account.progressTick >= stallTicks && othersWaitFor(account)) {
+                if (now - account.progressTick >= stallTicks && (exhausted || othersWaitFor(account))) {
                     account.progressTick = now;
                     stalled.add(account);
                 }
             }
         }
+        exhausted = false;
         return stalled;
     }
 

@@ -274,6 +274,17 @@ public final class Watches {
         }
     }
 
+    /** Whether the send budget has room for an item of a stream that is not a watch. */
+    public boolean hasRoomFor(long connectionNumber, long bytes) {
+        WatchConnection connection = connection(connectionNumber);
+        return !connection.congested && sendBudget.hasRoom(connection.unsent, bytes);
+    }
+
+    /** Charges the send budget for an item of a stream that is not a watch, until {@link #itemsSent}. */
+    public void charge(long connectionNumber, long bytes) {
+        sendBudget.add(connection(connectionNumber).unsent, bytes);
+    }
+
     /** The number of watches and observations that the connection has. */
     public int sizeOf(long connection) {
         WatchConnection known = connections.get(connection);

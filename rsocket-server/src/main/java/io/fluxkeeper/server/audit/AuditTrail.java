@@ -5,6 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TraceParent;
@@ -234,6 +235,11 @@ public final class AuditTrail {
         @Override
         public String onSetAcl(Operation on, Operation.SetAcl operation) {
             return Routes.ACL_SET.name();
+        }
+
+        @Override
+        public String onRecipe(Operation on, RecipeOperation operation) {
+            return operation.name();
         }
     }
 }

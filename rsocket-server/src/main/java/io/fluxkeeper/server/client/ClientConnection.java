@@ -41,7 +41,7 @@ final class ClientConnection implements RSocket, FrontConnection {
                 compositeMetadata,
                 connection.listener.limits().requestBytesMax());
         this.requests = new ClientRequestProcessor(connection, this);
-        this.streams = new WatchStreamProcessor(connection);
+        this.streams = new WatchStreamProcessor(connection, requests);
     }
 
     @Override
@@ -117,7 +117,7 @@ final class ClientConnection implements RSocket, FrontConnection {
             route.requireStream("request-stream");
             // FrameGate has already checked the size.
             return new DedicatedStreamResponder(
-                    connection, streams, route, reader.readStream(route, 0, payload.sliceData()), start);
+                    connection, streams, route, streams.read(reader, route, 0, payload.sliceData(), start), start);
         } catch (MalformedRequestException malformed) {
             return Flux.error(RequestRejectedException.of(connection.listener.refuse(route, malformed, start)));
         } finally {

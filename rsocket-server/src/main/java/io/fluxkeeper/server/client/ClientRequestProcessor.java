@@ -86,11 +86,7 @@ final class ClientRequestProcessor {
             @Nullable String traceParent,
             PendingRequest.ResponseSink sink,
             int number) {
-        received.lazySet(received.getPlain() + 1);
-        ServerReply.Refused throttled = audit == null ? null : audit.throttle(route);
-        if (throttled != null) {
-            listener.metrics().answered(route, throttled, startNanos);
-            sink.answered(number, throttled);
+        if (!admit(route, startNanos, sink, number)) {
             return;
         }
         int begin = data.readerIndex();
@@ -111,6 +107,41 @@ final class ClientRequestProcessor {
             }
             pending = new PendingRequest(this, route, numbered, size, startNanos, traceParent, sink, number);
         }
+        begin(pending, sink, number);
+    }
+
+    /** Submits the write with which a {@code lock} or {@code consume} stream starts. */
+    void handleStreamWrite(
+            RouteTable.RouteEntry route,
+            ClientRequest.Multi write,
+            int size,
+            long startNanos,
+            PendingRequest.ResponseSink sink) {
+        if (admit(route, startNanos, sink, 0)) {
+            begin(new PendingRequest(this, route, write, size, startNanos, null, sink, 0), sink, 0);
+        }
+    }
+
+    /** Consumes the cxid of a malformed stream request. The caller sends the error. */
+    void consumeCxid(RouteTable.RouteEntry route, PendingRequest.Invalid invalid, long startNanos) {
+        PendingRequest.ResponseSink sink = PendingRequest.ResponseSink.NONE;
+        if (admit(route, startNanos, sink, 0)) {
+            begin(new PendingRequest(this, route, invalid, 0, startNanos, null, sink, 0), sink, 0);
+        }
+    }
+
+    /** Counts a request. Returns false after rejecting it, if the audit log has a backlog. */
+    private boolean admit(RouteTable.RouteEntry route, long startNanos, PendingRequest.ResponseSink sink, int number) {
+        received.lazySet(received.getPlain() + 1);
+        ServerReply.Refused throttled = audit == null ? null : audit.throttle(route);
+        if (throttled != null) {
+            listener.metrics().answered(route, throttled, startNanos);
+            sink.answered(number, throttled);
+        }
+        return throttled == null;
+    }
+
+    private void begin(PendingRequest pending, PendingRequest.ResponseSink sink, int number) {
         if (observations != null) {
             observations.begin(pending);
         }

@@ -44,6 +44,8 @@ final class DedicatedStreamResponder extends Flux<Payload> implements Subscripti
         actual.onSubscribe(this);
         if (refused != null) {
             actual.onError(RequestRejectedException.of(refused));
+        } else {
+            watch.submitWrite();
         }
     }
 
@@ -69,11 +71,15 @@ final class DedicatedStreamResponder extends Flux<Payload> implements Subscripti
     }
 
     @Override
-    public void ended(int number, ServerReply.Refused why) {
+    public void ended(int number, ServerReply.@Nullable Refused why) {
         CoreSubscriber<? super Payload> actual = subscriber;
         if (actual != null) {
             connection.flush();
-            actual.onError(RequestRejectedException.of(why));
+            if (why == null) {
+                actual.onComplete();
+            } else {
+                actual.onError(RequestRejectedException.of(why));
+            }
         }
     }
 

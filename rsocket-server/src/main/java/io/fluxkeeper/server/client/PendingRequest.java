@@ -49,6 +49,17 @@ final class PendingRequest implements ReplyHandle, Runnable {
 
     /** The destination of responses. */
     interface ResponseSink {
+        /** Discards the response. */
+        ResponseSink NONE = new ResponseSink() {
+            @Override
+            public boolean isCancelled() {
+                return true;
+            }
+
+            @Override
+            public void answered(int number, ServerReply answer) {}
+        };
+
         /** Whether responses are no longer wanted. */
         boolean isCancelled();
 

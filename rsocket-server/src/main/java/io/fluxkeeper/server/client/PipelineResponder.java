@@ -206,7 +206,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     /**
      * Ends the stream with this number.
      *
-     * @param why the error, or null if the client cancelled the stream
+     * @param why the error, or null if the stream is complete or the client cancelled it
      */
     void ended(int number, ServerReply.@Nullable Refused why) {
         if (!closed) {

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.protocol.CompactCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.MessageCodec;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
@@ -94,7 +95,7 @@ final class RSocketRequestReader {
     PendingRequest.@Nullable Invalid asInvalidWrite(
             RouteTable.RouteEntry route, ByteBuf data, MalformedRequestException malformed) {
         Class<?> type = route.route().request();
-        if (!ClientRequest.WriteRequest.class.isAssignableFrom(type)) {
+        if (!ClientRequest.WriteRequest.class.isAssignableFrom(type) && !RecipeRequest.class.isAssignableFrom(type)) {
             return null;
         }
         WriteStamp stamp = codec.findStamp(new ByteBufInputStream(data));

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
@@ -109,6 +110,7 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
 
     static boolean isAudited(Routes.Route<?, ?> route) {
         return ClientRequest.WriteRequest.class.isAssignableFrom(route.request())
+                || RecipeRequest.class.isAssignableFrom(route.request())
                 || route.equals(Routes.SESSION_OPEN)
                 || route.equals(Routes.AUTHENTICATE)
                 || route.equals(Routes.SETTINGS_CHANGE)

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.PipelineFormat;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.netty.buffer.ByteBuf;
@@ -12,9 +13,10 @@ import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The watch and observe streams that share a pipeline, keyed by the client's stream numbers. Each stream has separate
+ * The streams that share a pipeline, keyed by the client's stream numbers. Each stream has separate
  * demand, so that a slow stream does not delay the rest. All streams opened by one payload go to the replica as a
  * single input; otherwise a reconnecting client could fill the mailbox. Confined to the connection's event loop.
  */
@@ -110,8 +112,8 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         }
         RouteTable.RouteEntry route = RouteTable.readTag(entry);
         route.requireStream("stream");
-        WatchStream stream =
-                new WatchStream(processor, route, reader.readStream(route, size, entry), startNanos, this, number);
+        WatchStream stream = new WatchStream(
+                processor, route, processor.read(reader, route, size, entry, startNanos), startNanos, this, number);
         ServerReply.Refused refused = processor.reserveMemory(stream);
         if (refused != null) {
             pipeline.ended(number, refused);
@@ -120,6 +122,10 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         streams.put(number, stream);
         opened.add(stream);
         demands.add((long) items);
+        if (stream.request instanceof RecipeRequest recipe && recipe.stamp() != null) {
+            submitOpened(); // earlier watches must see the write
+            stream.submitWrite();
+        }
     }
 
     private boolean cancel(int number) {
@@ -153,7 +159,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
     }
 
     @Override
-    public void ended(int number, ServerReply.Refused why) {
+    public void ended(int number, ServerReply.@Nullable Refused why) {
         streams.remove(number);
         pipeline.ended(number, why);
     }

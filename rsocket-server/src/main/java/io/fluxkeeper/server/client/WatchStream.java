@@ -1,13 +1,17 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ItemSize;
+import io.fluxkeeper.core.protocol.RecipeItem;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.front.FrontStream;
 import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.netty.buffer.ByteBufUtil;
@@ -15,11 +19,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch or observe stream, and the destination of its items. The subscriber's demand is forwarded to the replica,
+ * A watch, observe, lock or consume stream, and the destination of its items. The subscriber's demand is forwarded to the replica,
  * which never exceeds it, so nothing is buffered here. Confined to the connection's event loop, except for the methods
  * of {@link FrontStream}.
  */
-final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
+final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting, PendingRequest.ResponseSink {
     /** The approximate size of an item about a znode, excluding its path and data. */
     private static final long ZNODE_BYTES = 200;
 
@@ -47,8 +51,8 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
          */
         void next(int number, WatchItem item);
 
-        /** Ends the stream with an error. */
-        void ended(int number, ServerReply.Refused why);
+        /** Ends the stream with an error, or completes it if {@code why} is null. */
+        void ended(int number, ServerReply.@Nullable Refused why);
 
         /** The heap that the watcher uses per stream. */
         int streamBytes();
@@ -119,6 +123,9 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
 
     /** The estimated heap size of this watch. */
     long heapBytes() {
+        if (request instanceof RecipeRequest recipe) {
+            return WATCH_BYTES + watcher.streamBytes() + RecipeStreamCost.heapBytes(recipe);
+        }
         String path = request.path().value();
         long text = WatchBudget.bytesOf(path);
         boolean subtree = !(request instanceof ClientRequest.Watch watch) || watch.scope() == WatchScope.SUBTREE;
@@ -139,6 +146,8 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
                 bytes += ZNODE_BYTES + changed.path().value().length() + lengthOf(changed.data());
             } else if (item instanceof WatchItem.Present present) {
                 bytes += ZNODE_BYTES + present.path().value().length() + lengthOf(present.data());
+            } else if (item instanceof RecipeItem recipe) {
+                bytes += recipe.size();
             } else {
                 bytes += ITEM_BYTES;
             }
@@ -202,12 +211,47 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
                 if (done) {
                     break; // cancelled while these items were in flight
                 }
-                watcher.next(watcherNumber, item);
-                sent++;
+                if (item instanceof RecipeItem.End) {
+                    done = true;
+                    processor.unregister(this);
+                    watcher.ended(watcherNumber, null);
+                } else {
+                    audit(item);
+                    watcher.next(watcherNumber, item);
+                    sent++;
+                }
             }
         } finally {
             connection.unsent.encoded(bytes);
             connection.listener.metrics().watchItems(sent);
+        }
+    }
+
+    /** Audits a claim, which is a write that the peer has made for the client. */
+    private void audit(WatchItem item) {
+        AuditTrail trail = connection.trail;
+        if (trail != null && item instanceof RecipeItem.Claimed claimed && request instanceof RecipeRequest consume) {
+            ZnodePath claim = QueueLayout.of(consume.path()).claims().child(claimed.element());
+            trail.inTrace(null);
+            trail.done("claim", claim.value(), consume.owner(), new ServerReply.Synced(claimed.token()));
+        }
+    }
+
+    void submitWrite() {
+        processor.submitWrite(this);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return done;
+    }
+
+    /** Receives the reply to the stream's write. The client learns of a success from the first item. */
+    @Override
+    public void answered(int unused, ServerReply answer) {
+        if (answer instanceof ServerReply.Refused refused && !done) {
+            cancel();
+            watcher.ended(watcherNumber, refused);
         }
     }
 }

@@ -1,15 +1,19 @@
 package io.fluxkeeper.server.client;
 
 import io.fluxkeeper.core.memory.WatchBudget;
+import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.MalformedRequestException;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages a connection's watch and observe streams, whether dedicated or pipelined. Reserves memory for them, and
+ * Manages a connection's streams, whether dedicated or pipelined. Reserves memory for them, and
  * reports their start, demand and end to the replica. Confined to the connection's event loop.
  */
 final class WatchStreamProcessor {
@@ -17,10 +21,38 @@ final class WatchStreamProcessor {
     private final ClientServices listener;
     private final WatchBudget.Account memory;
 
-    WatchStreamProcessor(ConnectionServices connection) {
+    private final ClientRequestProcessor requests;
+
+    WatchStreamProcessor(ConnectionServices connection, ClientRequestProcessor requests) {
+        this.requests = requests;
         this.connection = connection;
         this.listener = connection.listener;
         this.memory = listener.watchBudget().newAccount();
+    }
+
+    /** Decodes a stream's request. A malformed request that is also a write still consumes its cxid. */
+    ClientRequest.StreamRequest read(
+            RSocketRequestReader reader, RouteTable.RouteEntry route, int size, ByteBuf data, long startNanos)
+            throws MalformedRequestException {
+        int begin = data.readerIndex();
+        try {
+            return reader.readStream(route, size, data);
+        } catch (MalformedRequestException malformed) {
+            PendingRequest.Invalid invalid = reader.asInvalidWrite(route, data.readerIndex(begin), malformed);
+            if (invalid != null) {
+                requests.consumeCxid(route, invalid, startNanos);
+            }
+            throw malformed;
+        }
+    }
+
+    /** Submits the write with which the stream starts, if it has one. A rejection of the write ends the stream. */
+    void submitWrite(WatchStream stream) {
+        if (stream.request instanceof RecipeRequest recipe && recipe.stamp() != null) {
+            ClientRequest.Multi write = new ClientRequest.Multi(recipe.operations(), recipe.stamp());
+            requests.handleStreamWrite(
+                    stream.route, write, RecipeStreamCost.writeBytes(recipe), stream.startNanos, stream);
+        }
     }
 
     /**
@@ -104,7 +136,7 @@ final class WatchStreamProcessor {
         listener.metrics().answered(watch.route, why, watch.startNanos);
     }
 
-    private boolean unregister(WatchStream watch) {
+    boolean unregister(WatchStream watch) {
         boolean registered = listener.port().remove(watch);
         if (registered) {
             memory.release(watch.heapBytes());

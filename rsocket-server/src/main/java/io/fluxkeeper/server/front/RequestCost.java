@@ -2,6 +2,7 @@ package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.core.znode.Acl;
@@ -91,6 +92,9 @@ public final class RequestCost {
         int bytes = operations.size() * ENTRY_BYTES;
         for (Operation operation : operations) {
             bytes += ofAcl(operation.newAcl(), identityBytes);
+            bytes += operation instanceof RecipeOperation.Leave leave
+                    ? leave.keep().size() * ENTRY_BYTES
+                    : 0;
         }
         return bytes;
     }

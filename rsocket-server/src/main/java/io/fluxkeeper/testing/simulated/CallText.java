@@ -2,6 +2,7 @@ package io.fluxkeeper.testing.simulated;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
@@ -56,6 +57,11 @@ final class CallText {
         } else if (operation instanceof Operation.SetData set) {
             return "sets " + set.path() + " to " + ZnodeData.describe(set.data())
                     + (set.version() == Operation.ANY_VERSION ? "" : " if at version " + set.version());
+        } else if (operation instanceof RecipeOperation recipe) {
+            return "calls " + recipe.name() + " on " + recipe.path()
+                    + (recipe instanceof RecipeOperation.Finish finish
+                            ? " for " + finish.element() + ": " + finish.outcome()
+                            : "");
         } else if (operation instanceof Operation.SetAcl) {
             return "sets the ACL of " + operation.target();
         }

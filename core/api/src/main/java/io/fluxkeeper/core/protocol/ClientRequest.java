@@ -671,7 +671,7 @@ public sealed interface ClientRequest {
     }
 
     /** A request for a stream of {@link WatchItem}s, produced according to the subscriber's demand. */
-    sealed interface StreamRequest extends ClientRequest {
+    sealed interface StreamRequest extends ClientRequest permits Watch, Observe, RecipeRequest {
         ZnodePath path();
 
         /** The position to resume from; null to start now. */
@@ -897,6 +897,7 @@ public sealed interface ClientRequest {
     record HandOver(@Nullable PeerId to) implements PeerRequest {}
 
     private static void requireSession(List<Operation> operations, @Nullable WriteStamp stamp) {
+        RecipeArguments.checkTransaction(operations, stamp);
         for (Operation operation : operations) {
             if (stamp == null
                     && operation instanceof Operation.Create create

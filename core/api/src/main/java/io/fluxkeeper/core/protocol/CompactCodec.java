@@ -205,8 +205,7 @@ public final class CompactCodec implements MessageCodec {
     }
 
     /**
-     * Converts an operation to the request that executes only that operation. Returns null for a check, which has no
-     * request of its own.
+     * Converts an operation to the request that executes only that operation. Returns null for an operation that occurs only in a multi.
      */
     private record StandaloneRequest(@Nullable WriteStamp stamp)
             implements Operation.Handler<Operation, ClientRequest> {
@@ -233,6 +232,11 @@ public final class CompactCodec implements MessageCodec {
 
         @Override
         public @Nullable ClientRequest onCheck(Operation on, Operation.Check check) {
+            return null;
+        }
+
+        @Override
+        public @Nullable ClientRequest onRecipe(Operation on, RecipeOperation recipe) {
             return null;
         }
 

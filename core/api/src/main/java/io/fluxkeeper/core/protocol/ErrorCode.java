@@ -91,6 +91,8 @@ public enum ErrorCode {
     OTHER_HISTORY(0x346, Next.NOT_APPLIED),
     /** The write would exceed a quota on znodes or bytes. The message names the path that has the quota. */
     QUOTA_EXCEEDED(0x347, Next.NOT_APPLIED),
+    /** The queue has reached the capacity that the request gave. */
+    QUEUE_FULL(0x348, Next.NOT_APPLIED),
     /** An internal server error occurred; nothing was applied. */
     SYSTEM_ERROR(0x350, Next.NOT_APPLIED);
 

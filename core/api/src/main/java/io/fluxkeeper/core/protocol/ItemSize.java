@@ -36,6 +36,8 @@ public final class ItemSize {
                 bytes += of(changed.path().value().length(), lengthOf(changed.data()));
             } else if (item instanceof WatchItem.Present present) {
                 bytes += of(present.path().value().length(), lengthOf(present.data()));
+            } else if (item instanceof RecipeItem recipe) {
+                bytes += recipe.size();
             } else {
                 bytes += BASE_BYTES;
             }

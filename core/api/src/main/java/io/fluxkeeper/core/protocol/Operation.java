@@ -18,9 +18,24 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Operation.Delete.class, name = "delete"),
     @JsonSubTypes.Type(value = Operation.DeleteSubtree.class, name = "deleteSubtree"),
     @JsonSubTypes.Type(value = Operation.Check.class, name = "check"),
-    @JsonSubTypes.Type(value = Operation.SetAcl.class, name = "setAcl")
+    @JsonSubTypes.Type(value = Operation.SetAcl.class, name = "setAcl"),
+    @JsonSubTypes.Type(value = RecipeOperation.Lock.class, name = "lock"),
+    @JsonSubTypes.Type(value = RecipeOperation.Unlock.class, name = "unlock"),
+    @JsonSubTypes.Type(value = RecipeOperation.Held.class, name = "held"),
+    @JsonSubTypes.Type(value = RecipeOperation.Enqueue.class, name = "enqueue"),
+    @JsonSubTypes.Type(value = RecipeOperation.Join.class, name = "join"),
+    @JsonSubTypes.Type(value = RecipeOperation.Finish.class, name = "finish"),
+    @JsonSubTypes.Type(value = RecipeOperation.Leave.class, name = "leave"),
+    @JsonSubTypes.Type(value = RecipeOperation.Add.class, name = "add")
 })
-public sealed interface Operation {
+public sealed interface Operation
+        permits Operation.Create,
+                Operation.SetData,
+                Operation.Delete,
+                Operation.DeleteSubtree,
+                Operation.Check,
+                Operation.SetAcl,
+                RecipeOperation {
     /**
      * The maximum total length of the identities in one ACL. Every recorded change to a znode or its children includes
      * the znode's ACL. The limit ensures that a transaction with thousands of such changes still fits in memory.
@@ -87,6 +102,11 @@ public sealed interface Operation {
         @Nullable R onCheck(C on, Check operation);
 
         @Nullable R onSetAcl(C on, SetAcl operation);
+
+        /** Has a default, so that visitors written for earlier releases still compile. */
+        default @Nullable R onRecipe(C on, RecipeOperation operation) {
+            throw new UnsupportedOperationException("this visitor does not handle the operation " + operation.name());
+        }
     }
 
     /**

@@ -117,6 +117,8 @@ public final class OperationCodec {
             out.writeByte(DELETE_SUBTREE).writeString(delete.path().value()).writeBoolean(delete.whole());
         } else if (operation instanceof Check check) {
             out.writeByte(CHECK).writeString(check.path().value()).writeInt(check.version());
+        } else if (operation instanceof RecipeOperation recipe) {
+            RecipeOperationCodec.write(out, recipe);
         } else if (operation instanceof SetAcl set) {
             out.writeByte(SET_ACL).writeString(set.path().value());
             AclCodec.writeAcl(out, set.acl());
@@ -143,7 +145,7 @@ public final class OperationCodec {
             case DELETE_RETURNING_PREVIOUS -> new Delete(readPath(in), in.readInt(), true);
             case CHECK -> new Check(readPath(in), in.readInt());
             case SET_ACL -> new SetAcl(readPath(in), AclCodec.readAcl(in), in.readInt());
-            default -> throw new UnknownFormatException("operation kind " + kind + " is unknown");
+            default -> RecipeOperationCodec.read(kind, in);
         };
     }
 

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = OperationResult.Deleted.class, name = "delete"),
     @JsonSubTypes.Type(value = OperationResult.SubtreeDeleted.class, name = "deleteSubtree"),
     @JsonSubTypes.Type(value = OperationResult.Checked.class, name = "check"),
-    @JsonSubTypes.Type(value = OperationResult.AclSet.class, name = "setAcl")
+    @JsonSubTypes.Type(value = OperationResult.AclSet.class, name = "setAcl"),
+    @JsonSubTypes.Type(value = OperationResult.Added.class, name = "add")
 })
 public sealed interface OperationResult {
     record Created(ZnodePath path, Stat stat) implements OperationResult {}
@@ -42,4 +43,7 @@ public sealed interface OperationResult {
     record Checked() implements OperationResult {}
 
     record AclSet(Stat stat) implements OperationResult {}
+
+    /** @param value the counter after the addition */
+    record Added(long value) implements OperationResult {}
 }

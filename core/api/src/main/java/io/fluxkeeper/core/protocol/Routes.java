@@ -87,6 +87,10 @@ public final class Routes {
             new Route<>("watch", ClientRequest.Watch.class, WatchItem.class, true);
     public static final Route<ClientRequest.Observe, WatchItem> OBSERVE =
             new Route<>("observe", ClientRequest.Observe.class, WatchItem.class, true);
+    public static final Route<RecipeRequest.Lock, WatchItem> LOCK =
+            new Route<>("lock", RecipeRequest.Lock.class, WatchItem.class, true);
+    public static final Route<RecipeRequest.Consume, WatchItem> CONSUME =
+            new Route<>("consume", RecipeRequest.Consume.class, WatchItem.class, true);
     public static final Route<ClientRequest.EnsembleStatus, ServerReply.Status> ENSEMBLE_STATUS =
             response("ensemble.status", ClientRequest.EnsembleStatus.class, ServerReply.Status.class);
 
@@ -130,6 +134,8 @@ public final class Routes {
             WHO_AM_I,
             WATCH,
             OBSERVE,
+            LOCK,
+            CONSUME,
             ENSEMBLE_STATUS,
             ENSEMBLE_MEMBERS,
             SETTINGS_LIST,

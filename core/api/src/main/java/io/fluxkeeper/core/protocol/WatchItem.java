@@ -7,7 +7,7 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
-/** An item of a watch or observe stream. Each item consumes one unit of the subscriber's demand. */
+/** An item of a stream. Each item consumes one unit of the subscriber's demand. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "item")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = WatchItem.Started.class, name = "started"),
@@ -15,9 +15,21 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = WatchItem.Bookmark.class, name = "bookmark"),
     @JsonSubTypes.Type(value = WatchItem.Reset.class, name = "reset"),
     @JsonSubTypes.Type(value = WatchItem.Present.class, name = "present"),
-    @JsonSubTypes.Type(value = WatchItem.Exact.class, name = "exact")
+    @JsonSubTypes.Type(value = WatchItem.Exact.class, name = "exact"),
+    @JsonSubTypes.Type(value = RecipeItem.Queued.class, name = "queued"),
+    @JsonSubTypes.Type(value = RecipeItem.Granted.class, name = "granted"),
+    @JsonSubTypes.Type(value = RecipeItem.Lost.class, name = "lost"),
+    @JsonSubTypes.Type(value = RecipeItem.Joined.class, name = "joined"),
+    @JsonSubTypes.Type(value = RecipeItem.Claimed.class, name = "claimed")
 })
-public sealed interface WatchItem {
+public sealed interface WatchItem
+        permits WatchItem.Started,
+                WatchItem.Changed,
+                WatchItem.Bookmark,
+                WatchItem.Reset,
+                WatchItem.Present,
+                WatchItem.Exact,
+                RecipeItem {
     Zxid zxid();
 
     /**

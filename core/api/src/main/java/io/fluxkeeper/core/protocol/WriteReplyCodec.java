@@ -37,6 +37,7 @@ public final class WriteReplyCodec {
     private static final int CHOSEN = 10;
     private static final int DATA_SET_AND_PREVIOUS = 11;
     private static final int DELETED_AND_PREVIOUS = 12;
+    private static final int ADDED = 13;
 
     private static final int NO_FIELDS = 0;
     private static final int HAS_FAILED_OPERATION = 1;
@@ -150,6 +151,8 @@ public final class WriteReplyCodec {
         } else if (result instanceof OperationResult.Deleted deleted) {
             out.writeByte(deleted.previous() == null ? DELETED : DELETED_AND_PREVIOUS);
             writePrevious(out, deleted.previous());
+        } else if (result instanceof OperationResult.Added added) {
+            out.writeByte(ADDED).writeLong(added.value());
         } else {
             out.writeByte(CHECKED);
         }
@@ -182,6 +185,7 @@ public final class WriteReplyCodec {
                         case DELETED_AND_PREVIOUS -> new OperationResult.Deleted(readPrevious(in));
                         case ACL_SET -> new OperationResult.AclSet(StatCodec.read(in));
                         case SUBTREE_DELETED -> new OperationResult.SubtreeDeleted(in.readInt(), in.readBoolean());
+                        case ADDED -> new OperationResult.Added(in.readLong());
                         case CHECKED -> new OperationResult.Checked();
                         default ->
                             throw new MalformedBytesException(

@@ -170,8 +170,8 @@ public final class FeatureVersionGate {
         String why;
         try {
             Transaction.Body body = encoded.decode().body();
-            if (body instanceof Transaction.When) {
-                return null; // the forwarding peer has already checked that all peers support conditional writes
+            if (body instanceof Transaction.When || body instanceof Transaction.Claim) {
+                return null; // the forwarding peer has already checked the semantics version
             }
             why = body instanceof Transaction.ChangeSettings change
                     ? checkSettingsChange(change)

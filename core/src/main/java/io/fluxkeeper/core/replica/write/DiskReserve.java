@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica.write;
 
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 
@@ -56,6 +57,12 @@ final class DiskReserve {
         return write.operations().stream()
                 .allMatch(operation -> operation instanceof Operation.Delete
                         || operation instanceof Operation.DeleteSubtree
-                        || operation instanceof Operation.Check);
+                        || operation instanceof Operation.Check
+                        || operation instanceof RecipeOperation.Held
+                        || operation instanceof RecipeOperation.Unlock
+                        || operation instanceof RecipeOperation.Leave
+                        || operation instanceof RecipeOperation.Finish finish
+                                && (finish.outcome() == RecipeOperation.Disposition.DONE
+                                        || finish.outcome() == RecipeOperation.Disposition.RELEASE));
     }
 }

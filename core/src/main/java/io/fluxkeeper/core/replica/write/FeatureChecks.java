@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica.write;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,13 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
     @Override
     public @Nullable String onSetAcl(Integer version, Operation.SetAcl set) {
         return check("changing an ACL", SemanticsVersion.ACCESS_CONTROL, version);
+    }
+
+    @Override
+    public @Nullable String onRecipe(Integer version, RecipeOperation recipe) {
+        return version >= SemanticsVersion.RECIPES
+                ? null
+                : check("the operation '" + recipe.name() + "'", SemanticsVersion.RECIPES, version);
     }
 
     private static @Nullable String checkPrevious(Operation operation, int version) {

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
 import io.fluxkeeper.core.state.StateMachine;
@@ -93,6 +94,10 @@ public final class WriteChecks {
         String unsupported = FeatureChecks.checkSupported(operation, state.semanticsVersion());
         if (unsupported != null) {
             return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, unsupported);
+        }
+        if (operation instanceof RecipeOperation recipe) {
+            String invalid = RecipeChecks.violation(recipe);
+            return invalid == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, invalid);
         }
         Action action = SystemZnodeChecks.actionOf(operation, state, identities);
         WriteRejection denied = action == null ? null : check(action, path);

@@ -167,6 +167,11 @@ public final class WriteProcessor implements ReplicaProcessor {
         admit(caller, body);
     }
 
+    /** Submits a claim for a consumer of this peer. */
+    public void claim(Caller consumer, Transaction.Claim claim) {
+        admit(consumer, claim);
+    }
+
     private boolean rejectsPaths(
             Caller caller, @Nullable WriteStamp stamp, long generation, List<Operation> operations) {
         if (context.loadingSnapshot) {

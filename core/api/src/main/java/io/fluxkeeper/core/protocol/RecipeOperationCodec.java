@@ -1,0 +1,117 @@
+package io.fluxkeeper.core.protocol;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.UnknownFormatException;
+import io.fluxkeeper.core.protocol.RecipeOperation.Add;
+import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
+import io.fluxkeeper.core.protocol.RecipeOperation.Enqueue;
+import io.fluxkeeper.core.protocol.RecipeOperation.Finish;
+import io.fluxkeeper.core.protocol.RecipeOperation.Held;
+import io.fluxkeeper.core.protocol.RecipeOperation.Join;
+import io.fluxkeeper.core.protocol.RecipeOperation.Leave;
+import io.fluxkeeper.core.protocol.RecipeOperation.Lock;
+import io.fluxkeeper.core.protocol.RecipeOperation.Unlock;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The part of {@link OperationCodec} for {@link RecipeOperation}s. This format must not change. */
+final class RecipeOperationCodec {
+    private static final int LOCK = 10;
+    private static final int UNLOCK = 11;
+    private static final int HELD = 12;
+    private static final int ENQUEUE = 13;
+    private static final int JOIN = 14;
+    private static final int FINISH = 15;
+    private static final int LEAVE = 16;
+    private static final int ADD = 17;
+
+    // A value is encoded as its index in these lists.
+    private static final List<LockKind> KINDS = List.of(LockKind.EXCLUSIVE, LockKind.SHARED, LockKind.PERMIT);
+    private static final List<Disposition> OUTCOMES =
+            List.of(Disposition.DONE, Disposition.RETRY, Disposition.FAIL, Disposition.RELEASE);
+
+    private static final int CLAIM_BYTES_MIN = Integer.BYTES + 1 + Long.BYTES;
+
+    private RecipeOperationCodec() {}
+
+    static void write(BinaryWriter out, RecipeOperation operation) {
+        if (operation instanceof Lock lock) {
+            head(out, LOCK, lock).writeByte(KINDS.indexOf(lock.kind()));
+            out.writeInt(lock.permits()).writeBytes(lock.data());
+        } else if (operation instanceof Unlock unlock) {
+            head(out, UNLOCK, unlock).writeLong(unlock.token().value());
+        } else if (operation instanceof Held held) {
+            head(out, HELD, held).writeLong(held.token().value());
+        } else if (operation instanceof Enqueue put) {
+            head(out, ENQUEUE, put).writeBytes(put.data());
+            out.writeInt(put.priority()).writeLong(put.delayMillis()).writeInt(put.capacity());
+        } else if (operation instanceof Join join) {
+            head(out, JOIN, join).writeBytes(join.data()).writeBoolean(join.mustExist());
+        } else if (operation instanceof Finish finish) {
+            head(out, FINISH, finish).writeString(finish.element());
+            out.writeLong(finish.token().value()).writeByte(OUTCOMES.indexOf(finish.outcome()));
+            out.writeLong(finish.delayMillis()).writeLong(finish.avoidMillis()).writeString(finish.reason());
+        } else if (operation instanceof Leave leave) {
+            head(out, LEAVE, leave).writeLong(leave.token().value());
+            out.writeInt(leave.keep().size());
+            for (ClaimId claim : leave.keep()) {
+                out.writeString(claim.element()).writeLong(claim.token().value());
+            }
+        } else {
+            head(out, ADD, operation).writeLong(((Add) operation).amount());
+        }
+    }
+
+    private static BinaryWriter head(BinaryWriter out, int kind, RecipeOperation operation) {
+        return out.writeByte(kind).writeString(operation.target());
+    }
+
+    static RecipeOperation read(int kind, BinaryReader in) {
+        return switch (kind) {
+            case LOCK -> new Lock(path(in), oneOf(KINDS, "lock kind", in), in.readInt(), in.readNullableBytes());
+            case UNLOCK -> new Unlock(path(in), token(in));
+            case HELD -> new Held(path(in), token(in));
+            case ENQUEUE -> new Enqueue(path(in), in.readNullableBytes(), in.readInt(), in.readLong(), in.readInt());
+            case JOIN -> new Join(path(in), in.readNullableBytes(), in.readBoolean());
+            case FINISH ->
+                new Finish(
+                        path(in),
+                        in.readString(),
+                        token(in),
+                        oneOf(OUTCOMES, "outcome", in),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readNullableString());
+            case LEAVE -> new Leave(path(in), token(in), claims(in));
+            case ADD -> new Add(path(in), in.readLong());
+            default -> throw new UnknownFormatException("operation kind " + kind + " is unknown");
+        };
+    }
+
+    private static ZnodePath path(BinaryReader in) {
+        return new ZnodePath(in.readString());
+    }
+
+    private static Zxid token(BinaryReader in) {
+        return new Zxid(in.readLong());
+    }
+
+    private static List<ClaimId> claims(BinaryReader in) {
+        List<ClaimId> claims = new ArrayList<>();
+        for (int left = in.readCount(CLAIM_BYTES_MIN); left > 0; left--) {
+            claims.add(new ClaimId(in.readString(), token(in)));
+        }
+        return claims;
+    }
+
+    private static <T> T oneOf(List<T> values, String what, BinaryReader in) {
+        int index = in.readByte();
+        if (index < 0 || index >= values.size()) {
+            throw new UnknownFormatException(what + " " + index + " is unknown");
+        }
+        return values.get(index);
+    }
+}

@@ -1,0 +1,157 @@
+package io.fluxkeeper.core.replica.recipe;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockNodeName;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeItem;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.RecipeRequest;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.tree.LockIndex;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Tells this peer's contenders that they hold their locks, in the batch that frees the last of them. */
+final class LockGrants {
+    private record Waiter(Contender contender, RecipeRequest.Target lock) {}
+
+    private final ReplicaContext context;
+    private final RecipeStreams streams;
+
+    /** This peer's waiters, by lock path and token. */
+    private final Map<String, TreeMap<Zxid, Waiter>> waiters = new HashMap<>();
+
+    /** The locks with waiters here that have lost a node in this batch. */
+    private final Set<String> changed = new LinkedHashSet<>();
+
+    LockGrants(ReplicaContext context, RecipeStreams streams) {
+        this.context = context;
+        this.streams = streams;
+    }
+
+    RecipeStream newContender(ReplicaInput.Subscribed input, RecipeRequest.Lock request) {
+        return new Contender(input, request);
+    }
+
+    void deleted(ZnodePath path) {
+        if (!waiters.isEmpty()) {
+            String lock = path.value().substring(0, Math.max(1, path.value().lastIndexOf('/')));
+            if (waiters.containsKey(lock)) {
+                changed.add(lock);
+            }
+        }
+    }
+
+    void grant() {
+        for (String lock : changed) {
+            TreeMap<Zxid, Waiter> queue = waiters.get(lock);
+            while (queue != null
+                    && !queue.isEmpty()
+                    && index().isGranted(queue.firstEntry().getValue().lock, queue.firstKey())) {
+                Waiter first = queue.firstEntry().getValue();
+                first.contender.stopWaiting(first.lock);
+                if (first.contender.awaited == 0) {
+                    first.contender.sendGrant();
+                }
+            }
+        }
+        changed.clear();
+    }
+
+    private LockIndex index() {
+        return context.state.tree().locks();
+    }
+
+    private final class Contender extends RecipeStream {
+        private final List<RecipeRequest.Target> locks;
+
+        /** The number of locks that are not granted yet. */
+        private int awaited;
+
+        Contender(ReplicaInput.Subscribed input, RecipeRequest.Lock request) {
+            super(input, request);
+            this.locks = request.locks();
+        }
+
+        @Override
+        List<ZnodePath> revealed() {
+            return locks.stream().map(RecipeRequest.Target::path).toList();
+        }
+
+        @Override
+        List<ZnodePath> findNodes() {
+            List<ZnodePath> found = new ArrayList<>(1);
+            for (RecipeRequest.Target lock : locks) {
+                List<String> paths = index().nodes(lock.path(), token, false);
+                // A request that resumes with another kind than its znodes have must not be granted by that kind's
+                // rule.
+                if (paths.size() != lock.permits()
+                        || Objects.requireNonNull(LockNodeName.orTwin(paths.get(0)))
+                                        .kind()
+                                != lock.kind()) {
+                    return List.of();
+                }
+                paths.forEach(path -> found.add(new ZnodePath(path)));
+            }
+            return found;
+        }
+
+        @Override
+        void start() {
+            for (RecipeRequest.Target lock : locks) {
+                if (!index().isGranted(lock, token)) {
+                    waiters.computeIfAbsent(lock.path().value(), first -> new TreeMap<>())
+                            .put(token, new Waiter(this, lock));
+                    awaited++;
+                }
+            }
+            if (awaited == 0) {
+                sendGrant();
+            } else {
+                streams.send(this, new RecipeItem.Queued(context.state.applied(), token));
+            }
+        }
+
+        void sendGrant() {
+            streams.send(this, new RecipeItem.Granted(context.state.applied(), token, nodes));
+        }
+
+        void stopWaiting(RecipeRequest.Target lock) {
+            TreeMap<Zxid, Waiter> queue = waiters.get(lock.path().value());
+            if (queue != null && queue.remove(token) != null) {
+                awaited--;
+                if (queue.isEmpty()) {
+                    waiters.remove(lock.path().value());
+                }
+            }
+        }
+
+        @Override
+        void lost() {
+            unsent.clear();
+            streams.send(this, new RecipeItem.Lost(context.state.applied(), token));
+            streams.complete(this);
+        }
+
+        @Override
+        void stop() {
+            if (awaited > 0) {
+                locks.forEach(this::stopWaiting);
+            }
+        }
+
+        @Override
+        boolean isEndedBy(Operation operation) {
+            return operation instanceof RecipeOperation.Unlock unlock
+                    && unlock.token().equals(token);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.znode.ZnodePath;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps recipes out of the system znodes, and bounds the parts of an operation that each of its znodes repeats. */
+public final class RecipeChecks {
+    private static final ZnodePath SYSTEM = ZnodePath.of("/zookeeper");
+
+    private RecipeChecks() {}
+
+    /** Returns why the operation is invalid; null if it is valid. */
+    public static @Nullable String violation(RecipeOperation operation) {
+        if (SYSTEM.contains(operation.path())) {
+            return "a lock, queue or counter must not be at or below " + SYSTEM;
+        }
+        int length = operation.target().length();
+        if (length > RecipeOperation.PATH_CHARACTERS_MAX && !(operation instanceof RecipeOperation.Held)) {
+            return "the path of a lock, queue or counter must have at most " + RecipeOperation.PATH_CHARACTERS_MAX
+                    + " characters, not " + length;
+        }
+        byte[] data = operation instanceof RecipeOperation.Lock lock ? lock.data() : null;
+        return data != null && data.length > RecipeOperation.Lock.DATA_BYTES_MAX
+                ? "the data of a lock node must have at most " + RecipeOperation.Lock.DATA_BYTES_MAX + " bytes, not "
+                        + data.length
+                : null;
+    }
+}

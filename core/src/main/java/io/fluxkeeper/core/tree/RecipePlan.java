@@ -1,0 +1,117 @@
+package io.fluxkeeper.core.tree;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.QueueLayout;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Plans the {@link RecipeOperation}s of one transaction. Rejection messages are replicated state, as in {@link TreePlan}. */
+final class RecipePlan {
+    private static final int COUNTER_BYTES_MAX = 64;
+
+    private final PlanSteps steps;
+    private final LockPlan locks;
+    private final QueuePlan queues;
+
+    RecipePlan(PlanSteps steps) {
+        this.steps = steps;
+        this.locks = new LockPlan(steps);
+        this.queues = new QueuePlan(steps);
+    }
+
+    LockPlan locks() {
+        return locks;
+    }
+
+    @Nullable Refused plan(RecipeOperation operation) {
+        try {
+            steps.plan().results().add(resultOf(operation));
+            return null;
+        } catch (PlanSteps.Rejected rejected) {
+            return rejected.refused;
+        }
+    }
+
+    @Nullable Refused claim(ZnodePath queue, Zxid consumer, int count) {
+        try {
+            queues.claim(QueueLayout.of(queue), consumer, count);
+            return null;
+        } catch (PlanSteps.Rejected rejected) {
+            return rejected.refused;
+        }
+    }
+
+    private OperationResult resultOf(RecipeOperation operation) {
+        if (operation instanceof RecipeOperation.Lock lock) {
+            return locks.lock(lock);
+        } else if (operation instanceof RecipeOperation.Unlock unlock) {
+            return locks.unlock(unlock);
+        } else if (operation instanceof RecipeOperation.Enqueue put) {
+            return queues.enqueue(put);
+        } else if (operation instanceof RecipeOperation.Finish finish) {
+            return queues.finish(finish);
+        } else if (operation instanceof RecipeOperation.Join join) {
+            return queues.join(join);
+        } else if (operation instanceof RecipeOperation.Leave leave) {
+            return queues.leave(leave);
+        } else if (operation instanceof RecipeOperation.Held held) {
+            return check(held);
+        }
+        return add((RecipeOperation.Add) operation);
+    }
+
+    private OperationResult check(RecipeOperation.Held held) {
+        if (steps.require(Acl.READ, held.path()).czxid != held.token().value()) {
+            throw steps.reject(
+                    ErrorCode.NO_NODE,
+                    held.path(),
+                    held.path() + " is no longer held with the token "
+                            + held.token().value());
+        }
+        return new OperationResult.Checked();
+    }
+
+    private OperationResult add(RecipeOperation.Add add) {
+        ZnodePath path = add.path();
+        if (steps.get(path) == null) {
+            steps.ensure(Objects.requireNonNull(path.parent()));
+            steps.create(path, steps.persistent(ZnodeData.text(add.amount().toString()), null));
+            return new OperationResult.Added(add.amount());
+        }
+        steps.require(Acl.READ, path);
+        Znode counter = steps.require(Acl.WRITE, path);
+        long sum = sum(counter, add);
+        byte[] data = ZnodeData.text(Long.toString(sum));
+        steps.requireQuota(path, 0, data.length - counter.dataLength());
+        steps.plan().replace(path, counter.withData(data, steps.zxid(), steps.timeMillis()));
+        return new OperationResult.Added(sum);
+    }
+
+    private long sum(Znode counter, RecipeOperation.Add add) {
+        if (counter.dataLength() == 0) {
+            return add.amount();
+        }
+        byte[] data = counter.dataLength() > COUNTER_BYTES_MAX ? null : counter.data();
+        try {
+            return Math.addExact(
+                    Long.parseLong(data == null ? "" : new String(data, StandardCharsets.US_ASCII).trim()),
+                    add.amount());
+        } catch (NumberFormatException notANumber) {
+            throw steps.reject(
+                    ErrorCode.BAD_ARGUMENTS,
+                    add.path(),
+                    add.path() + " is not a counter: its data must be a decimal 64-bit integer");
+        } catch (ArithmeticException overflow) {
+            throw steps.reject(
+                    ErrorCode.BAD_ARGUMENTS, add.path(), "the counter " + add.path() + " would overflow 64 bits");
+        }
+    }
+}
