@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.client.watch.StreamSpec;
 import io.fluxkeeper.client.watch.WatchFlux;
@@ -337,6 +338,15 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      */
     public <T> T attachment(Class<T> type, Supplier<T> initial) {
         return type.cast(session.attachments().computeIfAbsent(type, absent -> initial.get()));
+    }
+
+    /**
+     * Gives recipes their streams. Not part of the API.
+     *
+     * @hidden
+     */
+    public RecipeChannel.Host recipeHost() {
+        return session;
     }
 
     static BadRequestException badArguments(IllegalArgumentException invalid) {

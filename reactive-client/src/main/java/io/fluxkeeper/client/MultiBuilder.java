@@ -102,6 +102,12 @@ public final class MultiBuilder {
         return add(() -> new Operation.Check(ZnodePath.of(path), version));
     }
 
+    /** Adds operations of the protocol, such as the checks of a fence. */
+    public MultiBuilder addAll(List<? extends Operation> more) {
+        operations.addAll(more);
+        return this;
+    }
+
     /** Applies the operations atomically. Nothing is sent until the result is subscribed to. */
     public Mono<Outcome> run() {
         return commit().map(done -> new Outcome(done.zxid(), true, done.results()));

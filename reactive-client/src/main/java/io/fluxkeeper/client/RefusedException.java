@@ -42,7 +42,8 @@ public sealed class RefusedException extends FluxkeeperException
         return refused.failedOperation();
     }
 
-    final ServerReply.Refused refused() {
+    /** The service's error with all its fields. */
+    public final ServerReply.Refused refused() {
         return refused;
     }
 }

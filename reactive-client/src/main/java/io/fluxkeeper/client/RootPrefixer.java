@@ -4,6 +4,7 @@ import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadOperation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Objects;
@@ -114,6 +115,11 @@ final class RootPrefixer {
         @Override
         public Operation onCheck(RootPath root, Operation.Check check) {
             return new Operation.Check(root.resolve(check.path()), check.version());
+        }
+
+        @Override
+        public Operation onRecipe(RootPath root, RecipeOperation recipe) {
+            return recipe.at(root.resolve(recipe.path()));
         }
 
         @Override

@@ -56,7 +56,7 @@ final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSub
 
     @Override
     public void onComplete() {
-        onError(new IllegalStateException("the peer ended the " + route() + " stream"));
+        link().loop().execute(this::completed);
     }
 
     @Override

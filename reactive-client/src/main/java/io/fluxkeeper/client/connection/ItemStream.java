@@ -74,4 +74,10 @@ public abstract class ItemStream<R> {
             handler.onLost(cause);
         }
     }
+
+    final void completed() {
+        if (end()) {
+            handler.onComplete();
+        }
+    }
 }

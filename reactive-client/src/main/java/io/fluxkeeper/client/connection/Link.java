@@ -4,6 +4,7 @@ import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.Routes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
@@ -107,6 +108,31 @@ public final class Link {
                 return shared;
             }
         }
+        return dedicated(route, payload, demand, handler);
+    }
+
+    /**
+     * Like {@link #stream}, but prefers the pipeline, because a lock's stream is short-lived.
+     *
+     * @return null if no stream can be opened now
+     */
+    public <R> @Nullable ItemStream<R> recipeStream(
+            Routes.Route<?, R> route, RecipeRequest request, int demand, StreamHandler<? super R> handler) {
+        Payload payload = encode(route, request, REQUEST_BYTES_MAX, null);
+        if (!pipeline.isReady()) {
+            pipeline.flush();
+            pipeline.open();
+        }
+        ItemStream<R> shared = pipeline.streams().open(route, request, payload.sliceData(), demand, handler);
+        if (shared != null || ownStreams >= OWN_STREAMS_MAX) {
+            payload.release();
+            return shared;
+        }
+        return dedicated(route, payload, demand, handler);
+    }
+
+    private <R> ItemStream<R> dedicated(
+            Routes.Route<?, R> route, Payload payload, int demand, StreamHandler<? super R> handler) {
         DedicatedStreamRequester<R> stream = new DedicatedStreamRequester<>(this, route, demand, handler);
         ownStreams++;
         pipeline.flush();

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PipelineFormat;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.netty.buffer.ByteBuf;
@@ -30,7 +31,7 @@ final class SharedStreamsRequester {
     private final PipelineRequester pipeline;
     private final IntObjectMap<Shared<?>> streams = new IntObjectHashMap<>();
 
-    /** Resuming streams that wait until the pipeline is ready. The watch registry limits their number. */
+    /** Resuming streams that wait until the pipeline is ready. The watch registry and the session's ephemeral znodes limit their number. */
     private final Queue<Shared<?>> waiting = new ArrayDeque<>();
 
     private int lastNumber;
@@ -59,7 +60,7 @@ final class SharedStreamsRequester {
             ByteBuf data,
             int demand,
             StreamHandler<? super R> handler) {
-        boolean waits = request.from() != null;
+        boolean waits = request.from() != null || request instanceof RecipeRequest recipe && recipe.token() != null;
         if (data.readableBytes() > PipelineFormat.PAYLOAD_BYTES_MAX / 2 || !waits && !pipeline.isReady()) {
             return null;
         }
@@ -149,7 +150,7 @@ final class SharedStreamsRequester {
             } else if (code != PipelineFormat.ANSWERED) {
                 refused(translateUnknownRoute(ApiCodec.readError(new String(bytes, offset, length, UTF_8))));
             } else if (last) {
-                lost(new IllegalStateException("the peer ended the " + route() + " stream"));
+                completed();
             } else {
                 sendPendingCredit();
                 arrived(bytes, offset, length);

@@ -15,4 +15,9 @@ public interface StreamHandler<R> {
 
     /** The connection was lost, or the peer ended the stream without an API error. */
     void onLost(Throwable cause);
+
+    /** The peer has completed the stream, which it never does for a watch. */
+    default void onComplete() {
+        onLost(new IllegalStateException("the peer ended the stream"));
+    }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe;
 
+import io.fluxkeeper.client.recipe.support.BlockingContext;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class BlockingCall<T> {
         T result = null;
         Throwable failure = null;
         try {
-            result = begin() ? work.call() : null;
+            result = begin() ? BlockingContext.<T>call(sink.contextView(), work) : null;
         } catch (Throwable thrown) {
             failure = thrown;
         }

@@ -14,6 +14,7 @@ import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.watch.WatchRegistry;
 import io.fluxkeeper.client.watch.WatchSubscription;
 import io.fluxkeeper.core.SessionId;
@@ -26,8 +27,11 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -49,7 +53,7 @@ import reactor.core.publisher.Sinks;
  * {@link #close} and the other methods marked thread-safe may be called on any thread; calls reach the loop through the
  * {@link CallQueue}.
  */
-public final class ClientSession implements CallHost, SessionAttacher.Listener {
+public final class ClientSession implements CallHost, SessionAttacher.Listener, RecipeChannel.Host {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
     /**
@@ -71,6 +75,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private final PendingReads reads;
     private final WatchRegistry watches;
     private final CallQueue inbox;
+    private final Set<RecipeSubscription> recipeStreams = new LinkedHashSet<>();
     private final Deadlines deadlines;
     private final PendingCalls pendingWrites;
     private final PendingCalls pendingReads;
@@ -193,10 +198,37 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             Routes.Route<?, R> route,
             @Nullable SessionId boundSession,
             Function<@Nullable WriteStamp, ? extends ClientRequest> request) {
+        return write(route, boundSession, request, null);
+    }
+
+    Mono<ServerReply.MultiDone> startStream(
+            RecipeSubscription stream,
+            SessionId boundSession,
+            Function<@Nullable WriteStamp, ClientRequest.Multi> request) {
+        return write(Routes.ZNODE_MULTI, boundSession, request, stream);
+    }
+
+    @Override
+    public RecipeChannel newChannel(SessionId owner, RecipeChannel.Listener listener) {
+        return new RecipeSubscription(this, recipeStreams, owner, listener);
+    }
+
+    @Override
+    public @Nullable SessionId liveSession() {
+        return heartbeats.session();
+    }
+
+    private <R extends ServerReply> Mono<R> write(
+            Routes.Route<?, R> route,
+            @Nullable SessionId boundSession,
+            Function<@Nullable WriteStamp, ? extends ClientRequest> request,
+            @Nullable RecipeSubscription starts) {
         Mono<R> call = new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super R> actual) {
-                inbox.submit(writes.new Write<R>(route, boundSession, request, actual), actual, pendingWrites);
+                WritePipeline.Write<R> write = writes.new Write<R>(route, boundSession, request, actual);
+                write.starts = starts;
+                inbox.submit(write, actual, pendingWrites);
             }
         };
         SimulatedHost host = loop.simulated();
@@ -406,6 +438,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             writes.attached(opened == null ? Integer.MAX_VALUE : opened.windowMax());
             reads.sendQueued();
         });
+        List.copyOf(recipeStreams).forEach(RecipeSubscription::attached);
         Opening done = opening;
         if (done != null) {
             opening = null;
@@ -497,6 +530,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private void leave(Link left, Throwable why) {
         left.close(); // close first, so that detaching the watches sends no cancel frames
         watches.detached();
+        recipeStreams.forEach(RecipeSubscription::detached);
         attacher.next(why);
     }
 
@@ -523,6 +557,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         states.enter(new SessionState.Expired());
         events.lost(SessionEvent.Reason.EXPIRED);
         writes.expired(ended);
+        List.copyOf(recipeStreams).forEach(stream -> stream.end(new SessionExpiredException(ended)));
         Link left = link;
         // The connection is null if the client is already reconnecting.
         if (left != null) {
@@ -587,6 +622,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         closeTimers.dispose();
         writes.failAll(this::terminationError);
         reads.failAll(this::terminationError);
+        List.copyOf(recipeStreams).forEach(stream -> stream.end(terminationError()));
         for (WatchSubscription watch : watches.all()) {
             watch.end(last instanceof SessionState.Expired || broken != null ? terminationError() : null);
         }

@@ -94,6 +94,12 @@ final class Heartbeats {
         return Duration.ofNanos(timeoutNanos);
     }
 
+    /** The current session; null if there is none or it is closing. Thread-safe. */
+    @Nullable SessionId session() {
+        Lease now = lease;
+        return ended || now == null ? null : now.session;
+    }
+
     private void schedule() {
         next = host.loop().after(Duration.ofNanos(timeoutNanos / PER_TIMEOUT), this::sendHeartbeat);
     }

@@ -8,6 +8,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
@@ -16,6 +17,7 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -363,6 +365,9 @@ final class WritePipeline {
 
         private boolean expired;
 
+        /** The stream that this write starts; null for an ordinary write. */
+        @Nullable RecipeSubscription starts;
+
         /** True if the write was sent but is known not to have been applied, because the session had expired. */
         private boolean certainlyNotApplied;
 
@@ -377,19 +382,38 @@ final class WritePipeline {
         }
 
         @Override
+        @SuppressWarnings("unchecked") // a stream's write is a multi
         void accepted() {
             waiting.addLast(this);
-            if (boundSession == null || boundSession.equals(host.session())) {
+            if (starts != null && !starts.accepted((Write<ServerReply.MultiDone>) this)) {
+                withdraw();
+            } else if (boundSession == null || boundSession.equals(host.session())) {
                 sendQueued();
             } else {
                 end(new SessionExpiredException(boundSession));
             }
         }
 
+        /** Fails the write if it is still queued. */
+        void withdraw() {
+            if (chain == waiting) {
+                end(new CancellationException());
+            }
+        }
+
+        /** Resends this write and the later ones, unless it has already been resent. */
+        void resendNow() {
+            if (attempt == 1) {
+                resend(Math.min(cxid, resendFrom));
+            }
+        }
+
         private void sendOn(Link link) {
             SessionId session = host.session();
             WriteStamp stamp = session == null || cxid == 0 ? null : new WriteStamp(session, cxid, acked());
-            if (abandonReason == null) {
+            if (attempt == 0 && starts != null && stamp != null && starts.sendFirst(link, stamp)) {
+                attempt++;
+            } else if (abandonReason == null) {
                 exchange = link.request(route, request.apply(stamp), ++attempt, this);
             } else {
                 link.request(Routes.ZNODE_MULTI, new ClientRequest.Multi(NO_OP, stamp), ++attempt, new NoOpHandler());
@@ -402,7 +426,7 @@ final class WritePipeline {
                 return; // duplicate response to a resend
             }
             host.seen(reply.zxid());
-            complete();
+            complete(reply.zxid());
             succeed(reply);
         }
 
@@ -415,7 +439,7 @@ final class WritePipeline {
                 return; // already completed, or a stale response to an earlier attempt
             }
             if (consumesCxid) {
-                complete();
+                complete(null);
                 fail(abandonReason == null ? ErrorResponses.exceptionOf(refused, cxid) : abandonReason);
                 return;
             }
@@ -456,7 +480,7 @@ final class WritePipeline {
             public void onReply(ServerReply.MultiDone reply, int answeredAttempt) {
                 if (!answered && abandonReason != null) {
                     host.seen(reply.zxid());
-                    complete();
+                    complete(null);
                     fail(abandonReason);
                 }
             }
@@ -518,8 +542,12 @@ final class WritePipeline {
             }
         }
 
-        private void complete() {
+        /** @param applied the transaction; null if the write was rejected */
+        private void complete(@Nullable Zxid applied) {
             answered = true;
+            if (starts != null) {
+                starts.written(applied);
+            }
             CallList.remove(this);
             releaseSlot();
             host.progress();
@@ -555,6 +583,9 @@ final class WritePipeline {
 
         private void end(Throwable notApplied) {
             boolean unknown = chain != waiting && !certainlyNotApplied;
+            if (starts != null && !answered) {
+                starts.written(null);
+            }
             CallList.remove(this);
             releaseSlot();
             if (!answered) {

@@ -2,6 +2,11 @@ package io.fluxkeeper.client.recipe.config;
 
 import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.support.Fallback;
+import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -12,13 +17,16 @@ import reactor.core.publisher.Mono;
 public final class Counter {
     private final Setting<Long> number;
 
-    private Counter(Setting<Long> number) {
-        this.number = number;
+    private final ZnodePath path;
+
+    private Counter(ZnodePath path) {
+        this.path = path;
+        this.number = Setting.of(path.value(), Long.class);
     }
 
     /** @throws IllegalArgumentException if the path is invalid */
     public static Counter of(String path) {
-        return new Counter(Setting.of(path, Long.class));
+        return new Counter(ZnodePath.of(path));
     }
 
     /**
@@ -28,7 +36,13 @@ public final class Counter {
      * @param difference may be negative; an overflow fails with {@link ArithmeticException}
      */
     public Mono<Long> add(FluxkeeperClient client, long difference) {
-        return number.update(client.withCodec(Codec.json()), 0L, now -> Math.addExact(now, difference));
+        Mono<Long> added = client.raw()
+                .multi(List.of(new RecipeOperation.Add(path, difference)))
+                .map(done -> ((OperationResult.Added) done.results().get(0)).value());
+        return Fallback.of(client)
+                .choose(
+                        added,
+                        () -> number.update(client.withCodec(Codec.json()), 0L, now -> Math.addExact(now, difference)));
     }
 
     public Mono<Long> get(FluxkeeperClient client) {

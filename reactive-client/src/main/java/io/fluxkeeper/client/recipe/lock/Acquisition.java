@@ -3,14 +3,19 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
+import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
@@ -18,37 +23,35 @@ import org.slf4j.LoggerFactory;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 
 /**
- * One call to acquire a lock. The acquisition restarts in the next session after a session expiry, and after a delay
- * following a transient failure. The fields are guarded by this object's monitor, and no signal is emitted while the
- * monitor is held. The thread that ends the acquisition (by cancellation, failure or success) either hands the lock
- * nodes to the subscriber or deletes them.
+ * One call to acquire a lock. It makes a new {@link LockAttempt} after a session expiry or the loss of a lock node, and
+ * after a delay following a transient failure. The fields are guarded by this object's monitor, and no signal is emitted
+ * while the monitor is held. The thread that ends the acquisition either emits the lease or releases the attempt.
  */
 final class Acquisition implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Acquisition.class);
-
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final FluxkeeperClient client;
     private final LockSpec spec;
     private final CoreSubscriber<? super Lease> actual;
+    private final Disposable.Swap timeout = Disposables.swap();
 
-    /**
-     * The running steps of this acquisition, which are cancelled when the acquisition ends. The step that creates the
-     * lock nodes is not included, because it must never be cancelled.
-     */
+    /** The waits for a session, a valid lease or the end of a pause. */
     private final Disposable.Composite waiting = Disposables.composite();
 
     /** The lock paths at which a Curator node was found ahead in the queue. */
     private final Set<ZnodePath> withCurator = ConcurrentHashMap.newKeySet();
 
+    private volatile boolean assembled;
     private boolean requested;
     private boolean ended;
-    private @Nullable LockNodes lockNodes;
+
+    /** The attempt that has not been granted yet, or null. */
+    private @Nullable Contention current;
 
     /** The transient failure that caused the last retry, or null. */
     private @Nullable Throwable lastTransientFailure;
@@ -63,121 +66,199 @@ final class Acquisition implements Subscription {
     }
 
     void start() {
-        Duration timeout = spec.timeout();
-        if (timeout != null && !timeout.isZero()) {
-            waiting.add(Mono.delay(timeout).subscribe(late -> fail(timeoutError(timeout))));
+        HeldLocks held = HeldLocks.of(actual.currentContext());
+        if (held != null && reenter(held)) {
+            return;
+        }
+        Duration longest = spec.timeout();
+        if (longest != null) {
+            // A try-lock waits for no other contender, but it must not wait for the service indefinitely either.
+            Duration limit = longest.isZero() ? client.sessionTimeout() : longest;
+            timeout.update(Mono.delay(limit).subscribe(late -> fail(timeoutError(limit))));
         }
         begin();
     }
 
-    private synchronized TimeoutException timeoutError(Duration timeout) {
-        if (lastTransientFailure != null || client.leaseLeft().isZero()) {
+    /** Returns whether the locks that the caller's work holds have decided this acquisition. */
+    private boolean reenter(HeldLocks held) {
+        Grant grant = held.covering(client, spec);
+        if (grant != null) {
+            Lease lease = grant.newLease();
+            if (lease == null) {
+                fail(new LeaseLostException(grant.description, null));
+            } else {
+                offer(lease);
+            }
+            return true;
+        }
+        String conflict = held.conflict(client, spec);
+        if (conflict != null) {
+            fail(spec.timeout() == null ? new LockReentryException(conflict) : new TimeoutException(conflict));
+        }
+        return conflict != null;
+    }
+
+    private synchronized TimeoutException timeoutError(Duration waited) {
+        if (lastTransientFailure != null || client.leaseLeft().isZero() || spec.isTryLock() && !waited.isZero()) {
             String reason =
                     lastTransientFailure == null ? "the service has not responded" : lastTransientFailure.getMessage();
             return new TimeoutException(
-                    "the lock on " + spec + " could not be acquired within " + timeout.toMillis() + " ms: " + reason);
+                    "the lock on " + spec + " could not be acquired within " + waited.toMillis() + " ms: " + reason);
         }
         return new TimeoutException("the lock on " + spec + " is already held"
-                + (timeout.isZero() ? "" : " and was not released within " + timeout.toMillis() + " ms"));
+                + (waited.isZero() ? "" : " and was not released within " + waited.toMillis() + " ms"));
     }
 
     private void begin() {
-        Mono<LockNodeCreator> entering = awaitSession()
-                .switchIfEmpty(Mono.fromRunnable(this::failWithClientError))
-                .flatMap(opened -> {
-                    FluxkeeperClient session = client.inSession(opened.session());
-                    LeaseTimer leaseTimer = LeaseTimer.of(session, opened.session(), spec.notice());
-                    return LockNodeCreator.to(spec, client, session, Set.copyOf(withCurator))
-                            .doOnNext(creator -> createNodes(creator, leaseTimer));
-                });
-        follow(entering, () -> {});
+        SessionId session = client.recipeHost().liveSession();
+        if (session != null) {
+            contend(session);
+            return;
+        }
+        // Any call on a terminated client fails with the reason for the termination.
+        Mono<SessionEvent.Opened> terminated =
+                Mono.defer(() -> client.raw().exists("/").then(Mono.empty()));
+        await(
+                client.sessionEvents().ofType(SessionEvent.Opened.class).next().switchIfEmpty(terminated),
+                opened -> contend(opened.session()),
+                this::fail);
     }
 
-    /**
-     * Waits until the client has a session. A try-lock waits for at most the session timeout, because no acquisition
-     * timeout would end its wait.
-     */
-    private Mono<SessionEvent.Opened> awaitSession() {
-        Mono<SessionEvent.Opened> opened =
-                client.sessionEvents().ofType(SessionEvent.Opened.class).next();
-        Duration limit = client.sessionTimeout();
-        return spec.isTryLock() ? opened.timeout(limit, Mono.error(() -> timeoutError(limit))) : opened;
-    }
-
-    /**
-     * Runs a step that is cancelled when the acquisition ends. A finished step is removed from {@link #waiting}, so
-     * that retries do not accumulate there during an outage.
-     */
-    private void follow(Mono<?> step, Runnable done) {
+    /** Runs a wait that is cancelled when the acquisition ends. */
+    private <T> void await(Mono<T> wait, Consumer<T> then, Consumer<Throwable> failed) {
         Disposable.Swap following = Disposables.swap();
         waiting.add(following);
-        following.update(step.doFinally(end -> waiting.remove(following)).subscribe(null, this::failed, done));
+        following.update(wait.doFinally(end -> waiting.remove(following))
+                .subscribe(then, failed, null, actual.currentContext()));
     }
 
-    /**
-     * Fails the acquisition after the client has terminated. Any call on a terminated client fails with the reason for
-     * the termination, so a dummy call obtains that error.
-     */
-    private void failWithClientError() {
-        client.raw().exists("/").subscribe(ignored -> {}, this::fail);
+    private void contend(SessionId session) {
+        Contention next;
+        try {
+            next = new Contention(LeaseTimer.of(client.inSession(session), session, spec.notice()));
+        } catch (IllegalArgumentException noticeTooLong) {
+            fail(noticeTooLong);
+            return;
+        }
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            current = next;
+        }
+        next.attempt.start(actual.currentContext());
     }
 
-    /**
-     * Creates the lock nodes. This step is never cancelled: the service might still create the nodes, and the client
-     * would not learn their names and could not delete them.
-     */
-    private void createNodes(LockNodeCreator creator, LeaseTimer leaseTimer) {
-        if (!isOver()) {
-            creator.create().subscribe(taken -> onNodesCreated(taken, leaseTimer), this::failed);
+    /** Follows one attempt, and goes on reporting its loss after it was granted. */
+    private final class Contention implements LockAttempt.Listener {
+        private final LeaseTimer timer;
+        private final LockAttempt attempt;
+        private @Nullable Grant grant;
+
+        Contention(LeaseTimer timer) {
+            this.timer = timer;
+            this.attempt = assembled || Fallback.of(client).isNeeded()
+                    ? new AssembledLock(client, spec, timer, withCurator, this)
+                    : new ServiceLock(spec, timer, this);
+        }
+
+        @Override
+        public void onWaiting(@Nullable Throwable cause) {
+            synchronized (Acquisition.this) {
+                lastTransientFailure = cause;
+            }
+            if (cause == null && isGranted()) {
+                onLost(null); // only a restored backup can put a holder back in line
+            } else if (spec.isTryLock()) {
+                fail(timeoutError(Duration.ZERO));
+            }
+        }
+
+        private boolean isGranted() {
+            synchronized (Acquisition.this) {
+                return grant != null;
+            }
+        }
+
+        @Override
+        public void onGranted(Zxid token, List<ZnodePath> nodes) {
+            boolean valid = !timer.left().isZero();
+            Lease lease = null;
+            synchronized (Acquisition.this) {
+                if (current != this) {
+                    return; // also when a resumed stream repeats the grant
+                }
+                if (valid) {
+                    current = null;
+                    grant = new Grant(spec, timer, attempt, token, nodes);
+                    lease = grant.newLease();
+                }
+            }
+            if (lease != null) {
+                offer(lease);
+            } else {
+                await(timer.requireValid().thenReturn(true), renewed -> onGranted(token, nodes), this::onLost);
+            }
+        }
+
+        @Override
+        public void onLost(@Nullable Throwable failure) {
+            Grant held;
+            boolean waited;
+            synchronized (Acquisition.this) {
+                held = grant;
+                waited = current == this;
+                current = waited ? null : current;
+            }
+            if (held != null) {
+                held.lose();
+            } else if (waited) {
+                OwnZnodes.inBackground(attempt.release());
+                retry(attempt, failure);
+            }
         }
     }
 
-    private void onNodesCreated(LockNodes taken, LeaseTimer leaseTimer) {
+    private void retry(LockAttempt last, @Nullable Throwable failure) {
+        if (failure == null || failure instanceof SessionExpiredException) {
+            begin();
+        } else if (last instanceof ServiceLock && Fallback.of(client).isNeededAfter(failure)) {
+            assembled = true;
+            begin();
+        } else if (spec.isTryLock() || !RetryPolicy.isTransient(failure)) {
+            fail(failure);
+        } else {
+            synchronized (this) {
+                lastTransientFailure = failure;
+            }
+            LOG.info("acquiring the lock on {} failed and will be retried: {}", spec, failure.toString());
+            await(Mono.delay(PAUSE), paused -> begin(), this::fail);
+        }
+    }
+
+    private void offer(Lease lease) {
         boolean unwanted;
         synchronized (this) {
             unwanted = ended;
-            lockNodes = taken;
+            ready = unwanted ? null : lease;
         }
         if (unwanted) {
-            deleteNodes(taken);
+            OwnZnodes.inBackground(lease.release());
         } else {
-            List<WaitQueue> queues = taken.all().stream()
-                    .map(node -> new WaitQueue(taken.session(), node))
-                    .toList();
-            follow(awaitGrant(queues, leaseTimer), () -> granted(taken, queues, leaseTimer));
+            emitIfRequested();
         }
     }
 
-    private Mono<Void> awaitGrant(List<WaitQueue> queues, LeaseTimer leaseTimer) {
-        Mono<Void> busy = spec.isTryLock() ? Mono.error(() -> timeoutError(Duration.ZERO)) : null;
-        Mono<Void> turns = Flux.fromIterable(queues)
-                .flatMap(queue -> queue.awaitTurn(busy), LockSpec.NODES_MAX)
-                .then();
-        return Mono.firstWithSignal(
-                        turns.retryWhen(RetryPolicy.of("waiting for the lock on " + spec))
-                                .then(leaseTimer.awaitValid())
-                                .thenReturn(true),
-                        leaseTimer.sessionOver().thenReturn(false))
-                .flatMap(ours -> ours ? Mono.empty() : Mono.error(new SessionExpiredException(leaseTimer.session())));
-    }
-
-    private void granted(LockNodes taken, List<WaitQueue> queues, LeaseTimer leaseTimer) {
-        taken.notifyNextWaiter();
-        Lease lease = new Lease(taken, queues, leaseTimer, spec);
+    private void emitIfRequested() {
+        Lease lease;
         synchronized (this) {
-            if (ended) {
-                return; // end() has already deleted the lock nodes
-            }
-            if (!requested) {
-                ready = lease;
+            lease = ready;
+            if (ended || !requested || lease == null) {
                 return;
             }
             ended = true;
         }
-        emit(lease);
-    }
-
-    private void emit(Lease lease) {
+        timeout.dispose();
         waiting.dispose();
         actual.onNext(lease);
         actual.onComplete();
@@ -185,57 +266,15 @@ final class Acquisition implements Subscription {
 
     @Override
     public void request(long n) {
-        Lease lease;
         synchronized (this) {
             requested |= Operators.validate(n);
-            lease = ready;
-            if (ended || lease == null) {
-                return;
-            }
-            ended = true;
         }
-        emit(lease);
+        emitIfRequested();
     }
 
     @Override
     public void cancel() {
         end();
-    }
-
-    /**
-     * Handles a failed step. If the session or a lock node was lost, the acquisition starts over immediately. After a
-     * transient failure, the acquisition starts over after a delay, unless it is a try-lock. Any other failure goes to
-     * the subscriber.
-     */
-    private void failed(Throwable failure) {
-        if (failure instanceof WaitQueue.BehindCuratorException behind) {
-            withCurator.add(behind.path);
-        }
-        boolean lostLockNode = failure instanceof WaitQueue.LockNodeGoneException
-                || failure instanceof WaitQueue.BehindCuratorException
-                || failure instanceof SessionExpiredException;
-        if (!lostLockNode && (spec.isTryLock() || !RetryPolicy.isTransient(failure))) {
-            fail(failure);
-            return;
-        }
-        LockNodes lost;
-        synchronized (this) {
-            if (ended) {
-                return;
-            }
-            lost = lockNodes;
-            lockNodes = null;
-            lastTransientFailure = lostLockNode ? null : failure;
-        }
-        if (lost != null) {
-            deleteNodes(lost);
-        }
-        if (lostLockNode) {
-            begin();
-        } else {
-            LOG.info("acquiring the lock on {} failed and will be retried: {}", spec, failure.toString());
-            follow(Mono.delay(PAUSE), this::begin);
-        }
     }
 
     private void fail(Throwable failure) {
@@ -244,28 +283,27 @@ final class Acquisition implements Subscription {
         }
     }
 
-    /** Ends the acquisition and deletes its lock nodes. Returns false if the acquisition had already ended. */
+    /** Ends the acquisition and releases what it has. Returns false if the acquisition had already ended. */
     private boolean end() {
-        LockNodes left;
+        Contention left;
+        Lease unwanted;
         synchronized (this) {
             if (ended) {
                 return false;
             }
             ended = true;
-            left = lockNodes;
+            left = current;
+            unwanted = ready;
+            current = null;
         }
+        timeout.dispose();
         waiting.dispose();
         if (left != null) {
-            deleteNodes(left);
+            OwnZnodes.inBackground(left.attempt.release());
+        }
+        if (unwanted != null) {
+            OwnZnodes.inBackground(unwanted.release());
         }
         return true;
-    }
-
-    private synchronized boolean isOver() {
-        return ended;
-    }
-
-    private static void deleteNodes(LockNodes nodes) {
-        nodes.delete().subscribe();
     }
 }

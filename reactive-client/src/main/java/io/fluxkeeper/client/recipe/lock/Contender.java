@@ -1,7 +1,9 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.recipe.support.Children.Child;
+import io.fluxkeeper.client.recipe.support.OwnerData;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.layout.LockNodeName;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record Contender(String name, long number) {
     /** Extracts the holder's name from a lock node's data. Data written by another library is returned as text. */
     public static String nameIn(byte @Nullable [] data) {
-        return LockNodeData.holderOf(data);
+        return OwnerData.holderOf(data);
     }
 
     /** Sorts the lock nodes into queue order. Permits acquired together count as one contender. */
@@ -29,7 +31,7 @@ public record Contender(String name, long number) {
                 contenders.put(
                         nodeName,
                         new Contender(
-                                LockNodeData.holderOf(child.data()),
+                                OwnerData.holderOf(child.data()),
                                 child.stat().czxid().value()));
             }
         }

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Children;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
@@ -12,7 +13,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * A distributed lock: exclusive, shared, semaphore permits, or several at once. Locks are fair (granted in request
- * order). A lock belongs to a subscription rather than a thread, and is not reentrant. Immutable.
+ * order). A lock belongs to a subscription rather than a thread, and is {@linkplain LockSpec#reentrant reentrant} only on request. Immutable.
  *
  * <p>Every call can be cancelled at any time without leaking znodes. With a lasting client, a waiter survives session
  * expiry and rejoins at the back of the queue.
@@ -50,9 +51,16 @@ public final class DistributedLock {
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
+        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context)));
+    }
+
+    private <T> Flux<T> using(
+            FluxkeeperClient client,
+            Function<Fence, ? extends Publisher<? extends T>> work,
+            @Nullable HeldLocks outer) {
         return Flux.usingWhen(
                 acquire(client),
-                lease -> lease.run(work),
+                lease -> lease.run(work, outer),
                 Lease::release,
                 (lease, failure) -> {
                     // The client may be disconnected, so report the failure without waiting for the release.

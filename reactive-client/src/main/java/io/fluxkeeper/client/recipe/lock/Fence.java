@@ -10,8 +10,10 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -26,7 +28,16 @@ public final class Fence {
     private final Zxid taken;
     private final List<Operation> checks;
 
-    private Fence(FluxkeeperClient session, String description, Zxid taken, List<Operation> checks) {
+    /** Collects the writes that commit with the end of a claim; null for other kinds of ownership. */
+    private final @Nullable Consumer<UnaryOperator<MultiBuilder>> commitWrites;
+
+    private Fence(
+            FluxkeeperClient session,
+            String description,
+            Zxid taken,
+            List<Operation> checks,
+            @Nullable Consumer<UnaryOperator<MultiBuilder>> commitWrites) {
+        this.commitWrites = commitWrites;
         this.session = session;
         this.description = description;
         this.taken = taken;
@@ -43,7 +54,34 @@ public final class Fence {
      */
     public static Fence of(FluxkeeperClient session, String description, Zxid taken, List<ZnodePath> znodes) {
         return new Fence(
-                session, description, taken, znodes.stream().map(Fence::check).toList());
+                session, description, taken, znodes.stream().map(Fence::check).toList(), null);
+    }
+
+    /**
+     * Creates the fence of a queue element or task. Not part of the API.
+     *
+     * @hidden
+     */
+    public static Fence ofClaim(
+            FluxkeeperClient session,
+            String description,
+            Zxid taken,
+            List<Operation> checks,
+            Consumer<UnaryOperator<MultiBuilder>> commitWrites) {
+        return new Fence(session, description, taken, checks, commitWrites);
+    }
+
+    /**
+     * Implements {@code onCommit} of a queue element or task. Not part of the API.
+     *
+     * @hidden
+     */
+    public static void onCommit(Fence fence, UnaryOperator<MultiBuilder> operations) {
+        if (fence.commitWrites == null) {
+            throw new IllegalStateException(
+                    fence.description + " is not a queue element or task; use fence.run instead");
+        }
+        fence.commitWrites.accept(operations);
     }
 
     private static Operation check(ZnodePath path) {
@@ -79,11 +117,7 @@ public final class Fence {
     }
 
     private <T> Mono<T> fenced(Function<MultiBuilder, Mono<T>> transaction) {
-        return Mono.defer(() -> {
-                    MultiBuilder multi = session.multi();
-                    checks.forEach(check -> multi.check(check.target(), Operation.ANY_VERSION));
-                    return transaction.apply(multi);
-                })
+        return Mono.defer(() -> transaction.apply(session.multi().addAll(checks)))
                 .onErrorMap(this::isFenceFailure, lost -> new LeaseLostException(description, lost));
     }
 

@@ -1,14 +1,12 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.Closing;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -18,45 +16,32 @@ import reactor.core.publisher.Sinks;
  * ends. {@link DistributedLock#using} manages the lease automatically.
  */
 public final class Lease implements AutoCloseable {
-    private final LockNodes nodes;
-    private final LeaseTimer leaseTimer;
-    private final Fence fence;
-    private final String description;
+    private final Grant grant;
     private final WorkScope scope;
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final Sinks.Empty<Void> released = Sinks.empty();
 
-    /** Completes when another client has deleted the lock nodes. */
-    private final Sinks.Empty<Void> gone = Sinks.empty();
+    /** Completes when the lock is lost or released. */
+    private final Sinks.Empty<Void> ended = Sinks.empty();
 
-    private final Disposable presence;
-    private volatile boolean held = true;
-
-    /** @param queues the wait queues in which the lock was granted */
-    Lease(LockNodes nodes, List<WaitQueue> queues, LeaseTimer leaseTimer, LockSpec spec) {
-        this.nodes = nodes;
-        this.leaseTimer = leaseTimer;
-        this.description = "the lock on " + spec;
-        this.scope = new WorkScope(description, leaseTimer);
-        this.fence = Fence.of(nodes.session(), description, nodes.taken(), nodes.paths());
-        this.presence = LockNodeMonitor.awaitLoss(leaseTimer, queues).subscribe(null, ended -> lose(), this::lose);
+    Lease(Grant grant) {
+        this.grant = grant;
+        this.scope = new WorkScope(grant.description, grant.timer);
     }
 
-    /** Marks the lock as lost, because a lock node was deleted or the session ended. */
-    private void lose() {
-        held = false;
-        gone.tryEmitEmpty();
+    void end() {
+        ended.tryEmitEmpty();
     }
 
     public Fence fence() {
-        return fence;
+        return grant.fence;
     }
 
     /**
      * How long the lock is guaranteed to be held without further contact with the service; zero when work must stop.
      */
     public Duration left() {
-        return releasing.get() || !held ? Duration.ZERO : leaseTimer.left();
+        return releasing.get() || grant.isLost() ? Duration.ZERO : grant.timer.left();
     }
 
     /**
@@ -65,7 +50,7 @@ public final class Lease implements AutoCloseable {
      * another client may already hold the lock. Signals on Reactor's parallel scheduler or the client's event loop.
      */
     public Mono<Void> over() {
-        return Mono.firstWithSignal(leaseTimer.awaitExpiry(), gone.asMono(), released.asMono());
+        return Mono.firstWithSignal(ended.asMono(), grant.timer.awaitExpiry());
     }
 
     /**
@@ -76,8 +61,8 @@ public final class Lease implements AutoCloseable {
         return Mono.defer(() -> {
             if (releasing.compareAndSet(false, true)) {
                 scope.stopped()
-                        .doOnSuccess(stopped -> presence.dispose()) // stop watching before deleting the lock nodes
-                        .then(Mono.defer(nodes::delete))
+                        .then(Mono.defer(() -> grant.release(this)))
+                        .doOnTerminate(this::end)
                         .subscribe(null, released::tryEmitError, released::tryEmitEmpty);
             }
             return released.asMono();
@@ -85,19 +70,21 @@ public final class Lease implements AutoCloseable {
     }
 
     /** Runs the work until the lease is over. {@link #release} then waits until the work has stopped. */
-    <T> Flux<T> run(Function<Fence, ? extends Publisher<? extends T>> work) {
+    <T> Flux<T> run(Function<Fence, ? extends Publisher<? extends T>> work, @Nullable HeldLocks outer) {
         return scope.run(
-                () -> work.apply(fence), over().then(Mono.error(() -> new LeaseLostException(description, null))));
+                () -> Flux.<T>from(work.apply(grant.fence))
+                        .contextWrite(context -> HeldLocks.add(context, grant, outer)),
+                over().then(Mono.error(() -> new LeaseLostException(grant.description, null))));
     }
 
     /** Releases the lock, and waits up to the session timeout for the release. Does not wait on an event loop. */
     @Override
     public void close() {
-        Closing.run(release().timeout(nodes.session().sessionTimeout(), Mono.empty()));
+        Closing.run(release().timeout(grant.timer.client().sessionTimeout(), Mono.empty()));
     }
 
     @Override
     public String toString() {
-        return "lease of " + fence;
+        return "lease of " + grant.fence;
     }
 }

@@ -1,6 +1,9 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockNodeName;
+import io.fluxkeeper.core.protocol.LockKind;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 
@@ -9,12 +12,12 @@ import java.util.List;
  *
  * @param directory the czxid of the lock directory
  * @param names the znodes in order: one for a lock, or one per permit
- * @param twins extra znodes for Curator, usually none; see {@link CuratorNames}
+ * @param twins extra znodes for Curator, usually none; see {@link LockNodeName#twinPrefixes}
  */
-record LockNode(LockSpec.Part part, Zxid directory, List<LockNodeName> names, List<ZnodePath> twins) {
+record LockNode(RecipeRequest.Target part, Zxid directory, List<LockNodeName> names, List<ZnodePath> twins) {
     /** Whether Curator sorts this node before all Curator nodes, regardless of sequence numbers. */
     boolean sortsFirstForCurator() {
-        return twins.isEmpty() && part.kind() != LockNodeName.Kind.PERMIT;
+        return twins.isEmpty() && part.kind() != LockKind.PERMIT;
     }
 
     LockNodeName first() {

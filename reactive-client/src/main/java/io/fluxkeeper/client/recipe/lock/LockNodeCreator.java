@@ -3,23 +3,22 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OutcomeUnknownException;
-import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
-import io.fluxkeeper.client.recipe.support.WriteBarrier;
+import io.fluxkeeper.client.recipe.support.OwnZnodes;
+import io.fluxkeeper.client.recipe.support.OwnerData;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockDirectory;
+import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -46,7 +45,7 @@ final class LockNodeCreator {
      */
     private final boolean cached;
 
-    /** The lock paths at which our nodes need extra znodes for Curator; see {@link CuratorNames}. */
+    /** The lock paths at which our nodes need extra znodes for Curator; see {@link LockNodeName#twinPrefixes}. */
     private final Set<ZnodePath> withCurator;
 
     private final byte[] data;
@@ -64,7 +63,7 @@ final class LockNodeCreator {
         this.directories = directories;
         this.cached = cached;
         this.withCurator = withCurator;
-        this.data = LockNodeData.newFor(spec.holder()).toBytes();
+        this.data = OwnerData.newFor(spec.holder());
     }
 
     /**
@@ -96,7 +95,7 @@ final class LockNodeCreator {
     Mono<LockNodes> create() {
         List<Operation> creations = new ArrayList<>();
         for (int i = 0; i < directories.size(); i++) {
-            LockSpec.Part part = spec.parts().get(i);
+            RecipeRequest.Target part = spec.parts().get(i);
             for (String name : names(i)) {
                 String path = part.path().child(name).value();
                 creations.add(new Operation.Create(path, data, CreateMode.EPHEMERAL_SEQUENTIAL, null));
@@ -106,10 +105,7 @@ final class LockNodeCreator {
                 // The lock directory may have been deleted because it was empty.
                 .onErrorMap(NoNodeException.class, gone -> new WaitQueue.LockNodeGoneException(spec.toString()))
                 .onErrorResume(
-                        OutcomeUnknownException.class,
-                        unknown -> WriteBarrier.of(session, "recovering the lock request for " + spec)
-                                .then(find())
-                                .switchIfEmpty(Mono.defer(this::create)));
+                        OutcomeUnknownException.class, unknown -> find().switchIfEmpty(Mono.defer(this::create)));
     }
 
     /**
@@ -137,7 +133,7 @@ final class LockNodeCreator {
     private List<Condition> sameDirectoryConditions() {
         List<Condition> temporary = new ArrayList<>();
         for (int i = 0; i < directories.size(); i++) {
-            if (LockDirectories.isTemporary(directories.get(i))) {
+            if (LockDirectory.isTemporary(directories.get(i))) {
                 temporary.add(new Condition.Czxid(
                         spec.parts().get(i).path(), directories.get(i).czxid()));
             }
@@ -147,21 +143,21 @@ final class LockNodeCreator {
 
     private void abandonDirectories() {
         for (int i = 0; i < directories.size(); i++) {
-            if (LockDirectories.isTemporary(directories.get(i))) {
+            if (LockDirectory.isTemporary(directories.get(i))) {
                 IdleDirectories.of(client).released(client, spec.parts().get(i).path(), directories.get(i));
             }
         }
     }
 
-    /** The name prefixes of the znodes for one lock path: one per permit, then any {@link CuratorNames#twins}. */
+    /** The name prefixes of the znodes for one lock path: one per permit, then any {@link LockNodeName#twinPrefixes}. */
     private List<String> names(int index) {
-        LockSpec.Part part = spec.parts().get(index);
+        RecipeRequest.Target part = spec.parts().get(index);
         Zxid directory = directories.get(index).czxid();
         boolean twins = withCurator.contains(part.path());
         List<String> names = new ArrayList<>(
                 Collections.nCopies(part.permits(), LockNodeName.prefix(directory, part.kind(), twins)));
         if (twins) {
-            names.addAll(CuratorNames.twins(directory, part.kind()));
+            names.addAll(LockNodeName.twinPrefixes(directory, part.kind()));
         }
         return names;
     }
@@ -182,7 +178,7 @@ final class LockNodeCreator {
         List<LockNode> nodes = new ArrayList<>();
         int next = 0;
         for (int i = 0; i < directories.size(); i++) {
-            LockSpec.Part part = spec.parts().get(i);
+            RecipeRequest.Target part = spec.parts().get(i);
             int end = next + names(i).size();
             List<LockNodeName> nodeNames = new ArrayList<>();
             for (int permit = 0; permit < part.permits(); permit++) {
@@ -201,24 +197,13 @@ final class LockNodeCreator {
 
     /** Finds this attempt's lock nodes by their unique data; empty if there are none. */
     private Mono<LockNodes> find() {
-        return Flux.fromIterable(spec.parts())
-                .concatMap(
-                        part -> session.observe(ObserveSpec.subtree(part.path().value())
-                                        .downTo(1)
-                                        .includingData())
-                                .takeUntil(TreeEvent.Exact.class::isInstance)
-                                .ofType(TreeEvent.Present.class)
-                                .filter(present -> Arrays.equals(data, present.data()))
-                                .sort(Comparator.comparing(present -> present.path())))
-                .collectList()
-                .retryWhen(RetryPolicy.of("finding the lock nodes of " + spec))
+        return OwnZnodes.find(
+                        session,
+                        spec.parts().stream().map(RecipeRequest.Target::path).toList(),
+                        data)
                 .filter(found -> !found.isEmpty())
-                .map(found ->
-                        lockNodesAt(found.stream().map(TreeEvent.Present::path).toList(), created(found.get(0))));
-    }
-
-    private static Zxid created(TreeEvent.Present found) {
-        Stat stat = found.stat();
-        return stat == null ? found.zxid() : stat.czxid();
+                .map(found -> lockNodesAt(
+                        found.stream().map(OwnZnodes.Found::path).toList(),
+                        found.get(0).created()));
     }
 }

@@ -1,7 +1,8 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.client.recipe.lock.LockNodeName.Kind;
-import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.LockKind;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.RecipeRequest.Target;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,19 +17,20 @@ import org.jspecify.annotations.Nullable;
  * lock nodes below it. Immutable.
  */
 public final class LockSpec {
-    /**
-     * One lock path of a spec.
-     *
-     * @param permits how many of the {@code permitsMax} permits to acquire; both are 1 for a plain lock
-     */
-    record Part(ZnodePath path, Kind kind, int permits, int permitsMax) {}
 
-    private final List<Part> parts;
+    private final List<Target> parts;
     private final @Nullable Duration timeout;
     private final @Nullable Duration notice;
     private final @Nullable String holder;
+    private final boolean reentrant;
 
-    private LockSpec(List<Part> parts, @Nullable Duration timeout, @Nullable Duration notice, @Nullable String holder) {
+    private LockSpec(
+            List<Target> parts,
+            @Nullable Duration timeout,
+            @Nullable Duration notice,
+            @Nullable String holder,
+            boolean reentrant) {
+        this.reentrant = reentrant;
         this.parts = parts;
         this.timeout = timeout;
         this.notice = notice;
@@ -41,7 +43,7 @@ public final class LockSpec {
      * @throws IllegalArgumentException if the path is invalid
      */
     public static LockSpec exclusive(String path) {
-        return of(new Part(ZnodePath.of(path), Kind.EXCLUSIVE, 1, 1));
+        return of(new Target(ZnodePath.of(path), LockKind.EXCLUSIVE, 1, 1));
     }
 
     /**
@@ -51,7 +53,7 @@ public final class LockSpec {
      * @throws IllegalArgumentException if the path is invalid
      */
     public static LockSpec shared(String path) {
-        return of(new Part(ZnodePath.of(path), Kind.SHARED, 1, 1));
+        return of(new Target(ZnodePath.of(path), LockKind.SHARED, 1, 1));
     }
 
     /**
@@ -69,14 +71,14 @@ public final class LockSpec {
             throw new IllegalArgumentException(
                     permits + " permits were requested, but the semaphore has only " + permitsMax);
         }
-        return of(new Part(ZnodePath.of(path), Kind.PERMIT, permits, permitsMax));
+        return of(new Target(ZnodePath.of(path), LockKind.PERMIT, permits, permitsMax));
     }
 
     /** Maximum lock nodes per acquisition. One multi creates them all, and every fenced write checks them all. */
-    static final int NODES_MAX = ClientRequest.MULTI_OPERATIONS_MAX * 9 / 10;
+    static final int NODES_MAX = RecipeOperation.Lock.NODES_MAX;
 
-    private static LockSpec of(Part part) {
-        return new LockSpec(List.of(part), null, null, null);
+    private static LockSpec of(Target part) {
+        return new LockSpec(List.of(part), null, null, null, false);
     }
 
     /**
@@ -86,20 +88,21 @@ public final class LockSpec {
      * @throws IllegalArgumentException if a path occurs twice, which would deadlock
      */
     public LockSpec and(LockSpec other) {
-        List<Part> both = Stream.concat(parts.stream(), other.parts.stream()).collect(Collectors.toUnmodifiableList());
+        List<Target> both =
+                Stream.concat(parts.stream(), other.parts.stream()).collect(Collectors.toUnmodifiableList());
         Set<ZnodePath> paths = new HashSet<>();
-        for (Part part : both) {
+        for (Target part : both) {
             if (!paths.add(part.path())) {
                 throw new IllegalArgumentException("a multi-lock must not contain the same path twice: "
                         + part.path().value());
             }
         }
-        int nodeCount = both.stream().mapToInt(Part::permits).sum();
+        int nodeCount = both.stream().mapToInt(Target::permits).sum();
         if (nodeCount > NODES_MAX) {
             throw new IllegalArgumentException(
                     "at most " + NODES_MAX + " locks and permits can be acquired at once, not " + nodeCount);
         }
-        return new LockSpec(both, timeout, notice, holder);
+        return new LockSpec(both, timeout, notice, holder, reentrant);
     }
 
     /**
@@ -109,7 +112,7 @@ public final class LockSpec {
      * @throws IllegalArgumentException if the duration is negative
      */
     public LockSpec waitAtMost(Duration longest) {
-        return new LockSpec(parts, notNegative("waitAtMost", longest), notice, holder);
+        return new LockSpec(parts, notNegative("waitAtMost", longest), notice, holder, reentrant);
     }
 
     /**
@@ -119,12 +122,24 @@ public final class LockSpec {
      * @throws IllegalArgumentException if the duration is negative
      */
     public LockSpec notice(Duration ahead) {
-        return new LockSpec(parts, timeout, notNegative("notice", ahead), holder);
+        return new LockSpec(parts, timeout, notNegative("notice", ahead), holder, reentrant);
     }
 
     /** Sets the holder's name, which other clients see in the {@code holder} field of the lock node's data. */
     public LockSpec heldBy(String name) {
-        return new LockSpec(parts, timeout, notice, name);
+        return new LockSpec(parts, timeout, notice, name, reentrant);
+    }
+
+    /**
+     * Lets work that already runs under these locks take them again, at once and with the same fence. The locks are released
+     * when both the outer and the inner use have ended. Without this option, such a call fails instead of waiting for itself.
+     */
+    public LockSpec reentrant() {
+        return new LockSpec(parts, timeout, notice, holder, true);
+    }
+
+    boolean isReentrant() {
+        return reentrant;
     }
 
     private static Duration notNegative(String option, Duration value) {
@@ -134,7 +149,7 @@ public final class LockSpec {
         return value;
     }
 
-    List<Part> parts() {
+    List<Target> parts() {
         return parts;
     }
 

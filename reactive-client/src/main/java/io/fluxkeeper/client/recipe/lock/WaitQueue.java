@@ -7,10 +7,12 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
-import io.fluxkeeper.client.recipe.lock.LockNodeName.Kind;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.protocol.EventType;
+import io.fluxkeeper.core.protocol.LockKind;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -69,7 +71,7 @@ final class WaitQueue {
 
     /**
      * A Curator node is ahead in the queue, so our lock node must be recreated in the form that does not deadlock with
-     * Curator; see {@link CuratorNames}.
+     * Curator; see {@link LockNodeName#twinPrefixes}.
      */
     static final class BehindCuratorException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -113,7 +115,7 @@ final class WaitQueue {
      */
     private Mono<WatchSpec> nextWatch() {
         Mono<WatchSpec> thorough = Mono.defer(this::scanQueue);
-        Mono<WatchSpec> obstacle = namesInOrder && node.part().kind() == Kind.EXCLUSIVE
+        Mono<WatchSpec> obstacle = namesInOrder && node.part().kind() == LockKind.EXCLUSIVE
                 ? isFirstChild().flatMap(first -> first ? Mono.empty() : thorough)
                 : thorough;
         return obstacle.onErrorMap(NoNodeException.class, gone -> new LockNodeGoneException(path));
@@ -132,7 +134,7 @@ final class WaitQueue {
         return client.raw()
                 .childPages(ChildrenSpec.of(path))
                 .doOnNext(this::requireSameDirectory)
-                .takeUntil(page -> node.part().kind() == Kind.PERMIT
+                .takeUntil(page -> node.part().kind() == LockKind.PERMIT
                         // Nodes behind ours in the queue cannot block our node.
                         && page.names().contains(node.last().name()))
                 .concatMap(this::withoutPersistentChildren, 0)
@@ -187,7 +189,7 @@ final class WaitQueue {
         }
         namesInOrder = scan.namesInOrder;
         String before = node.pathOf(nearest).value();
-        return node.part().kind() == Kind.PERMIT
+        return node.part().kind() == LockKind.PERMIT
                 ? permitWatch(before, scan.zxid)
                 : Mono.just(WatchSpec.znode(before).only(EventType.DELETED).after(scan.zxid));
     }
@@ -250,7 +252,7 @@ final class WaitQueue {
                 behindCurator |= nodeName.needsTwins();
                 namesInOrder &= nodeName.name().compareTo(place.first().name()) < 0;
                 boolean bothShare =
-                        nodeName.kind() == Kind.SHARED && place.part().kind() == Kind.SHARED;
+                        nodeName.kind() == LockKind.SHARED && place.part().kind() == LockKind.SHARED;
                 if (!bothShare && (nearest == null || nearest.isBefore(nodeName))) {
                     nearest = nodeName;
                 }
@@ -258,8 +260,8 @@ final class WaitQueue {
         }
 
         boolean hasPermits() {
-            LockSpec.Part part = place.part();
-            return part.kind() == Kind.PERMIT && before + part.permits() <= part.permitsMax();
+            RecipeRequest.Target part = place.part();
+            return part.kind() == LockKind.PERMIT && before + part.permits() <= part.permitsMax();
         }
     }
 }

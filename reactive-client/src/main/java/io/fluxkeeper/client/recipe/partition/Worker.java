@@ -50,7 +50,7 @@ public final class Worker {
 
     /**
      * Limits how many partitions {@link Partitions#work} processes at a time; the others wait. Useful only for work
-     * that completes. Unlimited by default.
+     * that completes. Unlimited by default. Also limits the tasks that the worker runs at a time; their default is 8 times its weight.
      */
     public Worker concurrency(int partitions) {
         if (partitions < 1) {
@@ -78,23 +78,28 @@ public final class Worker {
         return new Worker(name, weight, concurrency, grace, signal);
     }
 
-    String name() {
+    /** The display name. */
+    public String name() {
         return name;
     }
 
-    int weight() {
+    /** See {@link #weight(int)}. */
+    public int weight() {
         return weight;
     }
 
-    int concurrency() {
+    /** See {@link #concurrency(int)}; {@link Integer#MAX_VALUE} if it was not set. */
+    public int concurrency() {
         return concurrency;
     }
 
-    Duration grace() {
+    /** See {@link #grace(Duration)}. */
+    public Duration grace() {
         return grace;
     }
 
-    Publisher<?> drain() {
+    /** See {@link #drainWhen}. */
+    public Publisher<?> drain() {
         return drain;
     }
 

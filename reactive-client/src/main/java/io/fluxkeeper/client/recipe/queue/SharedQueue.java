@@ -1,19 +1,20 @@
 package io.fluxkeeper.client.recipe.queue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.recipe.Work;
-import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.work.Claim;
+import io.fluxkeeper.client.recipe.work.ConsumerSpec;
+import io.fluxkeeper.client.recipe.work.QueueConsumer;
+import io.fluxkeeper.client.recipe.work.RetryRules;
+import io.fluxkeeper.client.recipe.work.WorkQueue;
 import io.fluxkeeper.client.support.TypedCodec;
-import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.layout.QueueLayout;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -27,53 +28,52 @@ import reactor.core.publisher.Mono;
  * <pre>{@code
  * SharedQueue<Mail> outbox = SharedQueue.of("/queues/outbox", Mail.class);
  * outbox.put(client, mail).subscribe();
- * outbox.consume(client, 4, taken -> send(taken)).subscribe();
+ * outbox.process(client, 4, taken -> send(taken.value())).subscribe();
  * }</pre>
  */
 public final class SharedQueue<T> {
     /** The default priority, used by {@link #put(FluxkeeperClient, Object)}. */
-    public static final int USUAL_PRIORITY = 500;
+    public static final int USUAL_PRIORITY = RecipeOperation.Enqueue.USUAL_PRIORITY;
 
-    private static final int PRIORITY_MAX = 999;
-    private static final int CAPACITY = 10_000;
-    private static final int ATTEMPTS = 5;
-    private static final int READS_AT_ONCE = 16;
+    private static final int PRIORITY_MAX = RecipeOperation.Enqueue.PRIORITY_MAX;
+    private static final int CAPACITY = RecipeOperation.Enqueue.USUAL_CAPACITY;
+    private static final RetryRules RULES = new RetryRules(5, RetryRules.USUAL_DELAY, null);
+    private static final Duration DELAY_MAX = Duration.ofMillis(RecipeOperation.DELAY_MILLIS_MAX);
 
     private final QueueLayout layout;
     private final Type elements;
     private final int capacity;
-    private final int attempts;
+    private final RetryRules rules;
 
-    private SharedQueue(QueueLayout layout, Type elements, int capacity, int attempts) {
+    private SharedQueue(QueueLayout layout, Type elements, int capacity, RetryRules rules) {
         this.layout = layout;
         this.elements = elements;
         this.capacity = capacity;
-        this.attempts = attempts;
+        this.rules = rules;
     }
 
     /** @throws IllegalArgumentException if the path is invalid */
     public static <T> SharedQueue<T> of(String path, Class<T> type) {
-        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), type, CAPACITY, ATTEMPTS);
+        return new SharedQueue<>(QueueLayout.of(ZnodePath.of(path)), type, CAPACITY, RULES);
     }
 
     /** As {@link #of(String, Class)}, for types such as {@code List<String>}. */
     public static <T> SharedQueue<T> of(String path, TypeReference<T> type) {
-        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), type.getType(), CAPACITY, ATTEMPTS);
+        return new SharedQueue<>(QueueLayout.of(ZnodePath.of(path)), type.getType(), CAPACITY, RULES);
     }
 
     /**
-     * Sets the maximum number of elements, including failed ones; 10,000 by default. The limit is not strict: each
-     * concurrent put may exceed it by one element.
+     * Sets the maximum number of elements, including failed ones; 10,000 by default. Below semantics version 7, each concurrent put may exceed it by one element.
      */
     public SharedQueue<T> capacity(int most) {
         if (most < 1) {
             throw new IllegalArgumentException("queue capacity must be 1 or more, not " + most);
         }
-        return new SharedQueue<>(layout, elements, most, attempts);
+        return new SharedQueue<>(layout, elements, most, rules);
     }
 
     /**
-     * Sets how many times {@link #consume} tries an element that is unparsable or whose work fails, before moving it to
+     * Sets how many times a consumer tries an element that is unparsable or whose work fails, before moving it to
      * {@link #failed}; 5 by default. The delay between attempts grows from a second to a minute, and other elements are
      * consumed in the meantime.
      */
@@ -82,7 +82,26 @@ public final class SharedQueue<T> {
             throw new IllegalArgumentException(
                     "the number of attempts per queue element must be 1 or more, not " + most);
         }
-        return new SharedQueue<>(layout, elements, capacity, most);
+        return new SharedQueue<>(
+                layout, elements, capacity, new RetryRules(most, rules.firstDelay(), rules.timeLimit()));
+    }
+
+    /** Sets the delay after an element's first failure; a second by default. It doubles with each failure, up to a minute. */
+    public SharedQueue<T> retryDelay(Duration first) {
+        return new SharedQueue<>(
+                layout,
+                elements,
+                capacity,
+                new RetryRules(rules.attempts(), RetryRules.checkedDelay(first), rules.timeLimit()));
+    }
+
+    /** Cancels the work on an element after this time, which counts as a failed attempt. By default there is no limit. */
+    public SharedQueue<T> timeLimit(Duration longest) {
+        return new SharedQueue<>(
+                layout,
+                elements,
+                capacity,
+                new RetryRules(rules.attempts(), rules.firstDelay(), RetryRules.checkedTimeLimit(longest)));
     }
 
     /** Appends a value. Fails with {@link QueueFullException} if the queue is full. */
@@ -94,98 +113,72 @@ public final class SharedQueue<T> {
      * Adds a value with a priority and a delay.
      *
      * @param priority 0 to 999, lowest first
-     * @param delay how long the element is withheld from consumers; its accuracy depends on the wall clocks of the
-     *     producer and the consumers
+     * @param delay how long the element is withheld from consumers, by the leader's clock
      */
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
             return Mono.error(new IllegalArgumentException(
                     "queue element priority must be 0.." + PRIORITY_MAX + ", not " + priority));
         }
-        return Mono.defer(() -> {
-            byte[] data = codec(client).write(value);
-            String elementPath = delay.isZero() || delay.isNegative()
-                    ? layout.readyPath(priority)
-                    : layout.delayedPath(QueueLayout.nowMillis() + delay.toMillis(), priority);
-            return Mono.zip(size(client), failedSize(client), ElementNumbers.next(client, elementPath))
-                    .flatMap(sizes -> sizes.getT1() + sizes.getT2() < capacity
-                            ? client.raw().create(sizes.getT3().data(data))
-                            : Mono.error(new QueueFullException(layout.path().value(), capacity, sizes.getT2())))
-                    .flatMap(created -> ElementNumbers.check(client, elementPath, created.path()));
-        });
+        long delayMillis =
+                delay.isNegative() ? 0 : delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX.toMillis() : delay.toMillis();
+        return Mono.defer(() -> WorkQueue.enqueue(
+                client,
+                new RecipeOperation.Enqueue(layout.path(), codec(client).write(value), priority, delayMillis, capacity),
+                failed -> new QueueFullException(layout.path().value(), capacity, failed)));
     }
 
     private TypedCodec<T> codec(FluxkeeperClient client) {
         return new TypedCodec<>(client.codec(), elements);
     }
 
-    private Mono<Integer> failedSize(FluxkeeperClient client) {
-        return client.raw()
-                .exists(layout.failed().value())
-                .map(Stat::numChildren)
-                .defaultIfEmpty(0);
-    }
-
     /** Lists the elements that have used up their attempts (dead letters), in queue order. */
     public Flux<FailedElement> failed(FluxkeeperClient client) {
-        return client.raw()
-                .childNames(ChildrenSpec.of(layout.failed().value()))
-                .flatMapSequential(name -> failed(client, name), READS_AT_ONCE)
-                .onErrorComplete(NoNodeException.class);
-    }
-
-    private Mono<FailedElement> failed(FluxkeeperClient client, String name) {
-        ZnodePath elementPath = layout.failed().child(name);
-        return Mono.zip(
-                        client.raw().get(elementPath.value()),
-                        client.raw().get(QueueLayout.reason(elementPath).value()))
-                .map(read -> new FailedElement(
-                        name, read.getT1().data(), text(read.getT2().data())))
-                .onErrorComplete(NoNodeException.class);
-    }
-
-    private static String text(byte @Nullable [] data) {
-        return data == null ? "" : new String(data, UTF_8);
+        return WorkQueue.failed(client, layout);
     }
 
     /** Requeues all failed elements with a fresh attempt count, and emits how many were requeued. */
     public Mono<Long> retryFailed(FluxkeeperClient client) {
         return failed(client)
-                .concatMap(element -> {
-                    ZnodePath elementPath = layout.failed().child(element.name());
-                    String ready = layout.readyPath(QueueLayout.readyPriority(element.name()));
-                    return ElementNumbers.next(client, ready)
-                            .flatMap(spec -> client.multi()
-                                    .delete(QueueLayout.reason(elementPath).value(), -1)
-                                    .delete(elementPath.value(), -1)
-                                    .create(spec.data(element.data()))
-                                    .run())
-                            .onErrorComplete(NoNodeException.class); // another client requeued it first
-                })
+                .concatMap(element -> WorkQueue.requeue(client, layout, element, null))
                 .count();
     }
 
     /** Counts the elements, including those that are delayed or being consumed. */
     public Mono<Integer> size(FluxkeeperClient client) {
-        return prepare(client)
-                .then(Mono.zip(
-                        client.raw().exists(layout.ready().value()),
-                        client.raw().exists(layout.delayed().value())))
-                .map(both -> both.getT1().numChildren() + both.getT2().numChildren());
+        return WorkQueue.size(client, layout);
     }
 
     /**
-     * Consumes elements while subscribed, ordered by priority and then by arrival. When the work on an element
-     * completes, the element is removed, and the work's results are then emitted. If the work fails, the returned
-     * stream fails too, and the element is retried later by any consumer ({@link #attempts}). An unparsable element is
-     * also retried later, but does not fail the stream. If the work is cancelled, for example because the session lease
-     * is about to run out, the element stays in the queue.
+     * Consumes elements while subscribed, ordered by priority and then by arrival. When the work on an element completes, the
+     * element is removed, and the work's results are then emitted. If the work fails or the element is unparsable, the failure
+     * is logged and the element is retried later, preferably by another consumer ({@link #attempts}). If the work is
+     * cancelled, for example because the session lease is about to run out, the element stays in the queue.
      *
      * @param concurrency the number of elements to process at a time
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
+    public <R> Flux<R> process(
+            FluxkeeperClient client,
+            int concurrency,
+            Function<? super Delivery<T>, ? extends Publisher<? extends R>> work) {
+        return run(client, concurrency, work, false);
+    }
+
+    /**
+     * Like {@link #process}, but passes only the value, and a failure of the work also fails the returned stream. The stream
+     * fails as soon as no other element is in progress, so that no work is cancelled.
+     */
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {
+        return run(client, concurrency, delivery -> work.apply(delivery.value()), true);
+    }
+
+    private <R> Flux<R> run(
+            FluxkeeperClient client,
+            int concurrency,
+            Function<? super Delivery<T>, ? extends Publisher<? extends R>> work,
+            boolean failsWithWork) {
         if (concurrency < 1) {
             return Flux.error(
                     new IllegalArgumentException("queue consumer concurrency must be 1 or more, not " + concurrency));
@@ -195,20 +188,28 @@ public final class SharedQueue<T> {
                     "a queue consumer needs a session, but this client was built withoutSession()"));
         }
         return Flux.defer(() -> {
-            QueueConsumer consumer = new QueueConsumer(client, layout, this::prepare, attempts);
-            return RetryPolicy.acrossSessions(client, consumer, (session, id) -> prepare(session))
-                    .thenMany(Flux.range(0, concurrency))
-                    .flatMap(
-                            each -> consumer.<T, R>consumeOne(codec(client)::read, work)
-                                    .repeat(),
-                            concurrency)
-                    .doFinally(end -> consumer.releaseAllClaims());
+            QueueConsumer consumer =
+                    new QueueConsumer(client, new ConsumerSpec(layout, null, concurrency, false), rules);
+            return consumer.run(claim -> {
+                AtomicBoolean parsed = new AtomicBoolean();
+                return consumer.<R>attempt(
+                        claim,
+                        data -> {
+                            Delivery<T> delivery = delivery(client, claim, data);
+                            parsed.set(true);
+                            return work.apply(delivery);
+                        },
+                        failure -> {
+                            if (failsWithWork && parsed.get()) {
+                                consumer.failWhenIdle(failure);
+                            }
+                        });
+            });
         });
     }
 
-    private Mono<Void> prepare(FluxkeeperClient client) {
-        return Flux.just(layout.ready(), layout.delayed(), layout.claims())
-                .concatMap(path -> Directories.ensure(client, path))
-                .then();
+    @SuppressWarnings("NullAway") // the value is null only if the producer has put null
+    private Delivery<T> delivery(FluxkeeperClient client, Claim claim, byte @Nullable [] data) {
+        return new Delivery<>(codec(client).read(data), claim.failures(), claim.fence());
     }
 }

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.support;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
+import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.core.SessionId;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
 
     /** Completes when work must stop. */
     public Mono<Void> awaitExpiry() {
-        return Mono.firstWithSignal(sessionOver(), runsOut());
+        return LeaseAlarms.awaitExpiry(this);
     }
 
     /** Completes when the client learns that the session has ended. */
@@ -68,16 +69,6 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
     }
 
     /**
-     * Completes when {@link #left} reaches zero. Checks again after each wait, because a heartbeat may have extended
-     * the lease in the meantime.
-     */
-    private Mono<Void> runsOut() {
-        return Mono.defer(() -> Mono.delay(left()))
-                .repeat(() -> !left().isZero())
-                .then();
-    }
-
-    /**
      * Completes once {@link #left} is positive. That is normally immediate, unless this process was paused or the
      * client is disconnected.
      */
@@ -85,5 +76,13 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
         return Mono.defer(() -> left().isZero() ? Mono.delay(POLL_INTERVAL).then() : Mono.empty())
                 .repeat(() -> left().isZero())
                 .then();
+    }
+
+    /** Like {@link #awaitValid}, but fails with {@link SessionExpiredException} if the session ends first. */
+    public Mono<Void> requireValid() {
+        return Mono.defer(() -> left().isZero()
+                ? Mono.firstWithSignal(
+                        awaitValid(), sessionOver().then(Mono.error(() -> new SessionExpiredException(session))))
+                : Mono.empty());
     }
 }

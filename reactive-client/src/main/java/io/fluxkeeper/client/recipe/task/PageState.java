@@ -1,15 +1,17 @@
 package io.fluxkeeper.client.recipe.task;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.fluxkeeper.core.znode.Json;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The status of the tasks in one page (a slice of a batch of {@link Tasks}). Tasks that have not started are absent.
- * Must not be modified.
+ * The status of the tasks in one page (a slice of a batch of {@link Tasks}). Workers of older releases update it for each task. Once a run is on its queue, it is written only when the run is over.
  *
  * @param done the tasks that have a result
  * @param failed the tasks that have used up their attempts, with the reason
@@ -26,45 +28,17 @@ record PageState(
 
     static final PageState NEW = new PageState(new TreeSet<>(), new TreeMap<>(), Map.of(), Map.of());
 
-    boolean isOver(int task) {
-        return done.contains(task) || failed.containsKey(task);
+    static final Json<PageState> JSON = Json.of(PageState.class);
+
+    static PageState of(byte @Nullable [] data) {
+        return Objects.requireNonNullElse(JSON.read(data), NEW);
     }
 
-    int failures(int task) {
-        return failures.getOrDefault(task, 0);
+    static String shortened(String reason) {
+        return reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX) + "...";
     }
 
-    int begun(int task) {
-        return begun.getOrDefault(task, 0);
-    }
-
-    PageState withBegun(int task) {
-        Map<Integer, Integer> more = new TreeMap<>(begun);
-        more.merge(task, 1, Integer::sum);
-        return new PageState(done, failed, failures, more);
-    }
-
-    PageState withDone(int task) {
-        SortedSet<Integer> more = new TreeSet<>(done);
-        more.add(task);
-        return new PageState(more, failed, without(failures, task), without(begun, task));
-    }
-
-    PageState withFailure(int task) {
-        Map<Integer, Integer> more = new TreeMap<>(failures);
-        more.merge(task, 1, Integer::sum);
-        return new PageState(done, failed, more, without(begun, task));
-    }
-
-    PageState withPermanentFailure(int task, String why) {
-        SortedMap<Integer, String> more = new TreeMap<>(failed);
-        more.put(task, why.length() <= REASON_CHARACTERS_MAX ? why : why.substring(0, REASON_CHARACTERS_MAX) + "...");
-        return new PageState(done, more, without(failures, task), without(begun, task));
-    }
-
-    private static Map<Integer, Integer> without(Map<Integer, Integer> counts, int task) {
-        Map<Integer, Integer> less = new TreeMap<>(counts);
-        less.remove(task);
-        return less;
+    PageState withoutFailed() {
+        return new PageState(done, new TreeMap<>(), failures, begun);
     }
 }

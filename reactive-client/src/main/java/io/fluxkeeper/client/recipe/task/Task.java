@@ -1,6 +1,8 @@
 package io.fluxkeeper.client.recipe.task;
 
+import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.recipe.lock.Fence;
+import java.util.function.UnaryOperator;
 
 /**
  * A task to execute.
@@ -10,4 +12,14 @@ import io.fluxkeeper.client.recipe.lock.Fence;
  * @param fence guards the task's own writes: a write through the fence is rejected once this worker may have lost the
  *     task
  */
-public record Task<I>(int number, I input, int failures, Fence fence) {}
+public record Task<I>(int number, I input, int failures, Fence fence) {
+    /**
+     * Adds writes to the transaction that records the result, so that they are applied exactly once. They are dropped if
+     * the work fails or is cancelled. If the service rejects one of them, the attempt counts as failed.
+     *
+     * @throws IllegalStateException if the work has already completed
+     */
+    public void onCommit(UnaryOperator<MultiBuilder> operations) {
+        Fence.onCommit(fence, operations);
+    }
+}

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.task;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
@@ -8,25 +9,24 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.recipe.lock.LeaseLostException;
-import io.fluxkeeper.client.recipe.partition.Holding;
-import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Share;
 import io.fluxkeeper.client.recipe.partition.Worker;
-import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RandomSource;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.support.TypedCodec;
-import io.fluxkeeper.core.znode.Json;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -48,23 +48,34 @@ public final class Tasks<I, R> {
     private static final int PAGES_MAX = 200;
     private static final int ATTEMPTS = 3;
     private static final int WRITES_AT_ONCE = 16;
-    private static final int READS_AT_ONCE = 16;
+
     private static final int DELETIONS_AT_ONCE = 500;
     private static final int DELETION_TRIES_MAX = 10;
     private static final Duration RETRY_MIN = Duration.ofMillis(50);
     private static final Duration RETRY_MAX = Duration.ofSeconds(2);
-    private static final Json<Plan> PLANS = Json.of(Plan.class);
 
     private final RunLayout layout;
     private final Type inputs;
     private final Type results;
     private final int attempts;
 
-    private Tasks(ZnodePath path, Type inputs, Type results, int attempts) {
+    // Null unless set on this object.
+    private final @Nullable Long retryDelayMillis;
+    private final @Nullable Long timeLimitMillis;
+
+    private Tasks(
+            ZnodePath path,
+            Type inputs,
+            Type results,
+            int attempts,
+            @Nullable Long retryDelayMillis,
+            @Nullable Long timeLimitMillis) {
         this.layout = new RunLayout(path);
         this.inputs = inputs;
         this.results = results;
         this.attempts = attempts;
+        this.retryDelayMillis = retryDelayMillis;
+        this.timeLimitMillis = timeLimitMillis;
     }
 
     /**
@@ -73,12 +84,12 @@ public final class Tasks<I, R> {
      * @throws IllegalArgumentException if the path is invalid
      */
     public static <I, R> Tasks<I, R> of(String path, Class<I> input, Class<R> result) {
-        return new Tasks<>(ZnodePath.of(path), input, result, ATTEMPTS);
+        return new Tasks<>(ZnodePath.of(path), input, result, ATTEMPTS, null, null);
     }
 
     /** As {@link #of(String, Class, Class)}, for types such as {@code Map<String, Long>}. */
     public static <I, R> Tasks<I, R> of(String path, TypeReference<I> input, TypeReference<R> result) {
-        return new Tasks<>(ZnodePath.of(path), input.getType(), result.getType(), ATTEMPTS);
+        return new Tasks<>(ZnodePath.of(path), input.getType(), result.getType(), ATTEMPTS, null, null);
     }
 
     /**
@@ -89,7 +100,44 @@ public final class Tasks<I, R> {
         if (most < 1) {
             throw new IllegalArgumentException("the number of attempts per task must be 1 or more, not " + most);
         }
-        return new Tasks<>(layout.run(), inputs, results, most);
+        return new Tasks<>(layout.run(), inputs, results, most, retryDelayMillis, timeLimitMillis);
+    }
+
+    /**
+     * Returns a copy with another delay after a task's first failure; a second by default. The delay doubles with each
+     * failure, up to a minute. It applies to the tasks that the copy submits or executes.
+     */
+    public Tasks<I, R> retryDelay(Duration first) {
+        return new Tasks<>(
+                layout.run(),
+                inputs,
+                results,
+                attempts,
+                RetryRules.checkedDelay(first).toMillis(),
+                timeLimitMillis);
+    }
+
+    /**
+     * Returns a copy that cancels a task's work after this time, which counts as a failed attempt. The limit applies to the
+     * tasks that the copy submits or executes. By default there is none.
+     */
+    public Tasks<I, R> timeLimit(Duration longest) {
+        return new Tasks<>(
+                layout.run(),
+                inputs,
+                results,
+                attempts,
+                retryDelayMillis,
+                RetryRules.checkedTimeLimit(longest).toMillis());
+    }
+
+    private RetryRules rules(Plan plan) {
+        Long delay = retryDelayMillis == null ? plan.retryDelayMillis() : retryDelayMillis;
+        Long limit = timeLimitMillis == null ? plan.timeLimitMillis() : timeLimitMillis;
+        return new RetryRules(
+                plan.attempts(),
+                delay == null ? RetryRules.USUAL_DELAY : Duration.ofMillis(delay),
+                limit == null ? null : Duration.ofMillis(limit));
     }
 
     /**
@@ -104,145 +152,166 @@ public final class Tasks<I, R> {
                         "a batch of tasks must have 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
             }
             String submission = Long.toHexString(RandomSource.current().nextLong());
-            Plan plan = new Plan(tasks.size(), Math.min(tasks.size(), PAGES_MAX), attempts, submission);
-            return Flux.just(layout.inputs(submission), layout.states(), layout.results())
-                    .concatMap(path -> Directories.ensure(client, ZnodePath.of(path)))
-                    .thenMany(Flux.range(0, plan.pages()))
-                    .flatMap(page -> submitPage(client, plan, page, tasks), WRITES_AT_ONCE)
-                    .then(client.raw().create(layout.plan(), PLANS.write(plan)))
-                    .then();
+            Plan plan = new Plan(
+                    tasks.size(),
+                    Math.min(tasks.size(), PAGES_MAX),
+                    attempts,
+                    submission,
+                    null,
+                    retryDelayMillis,
+                    timeLimitMillis);
+            return names(client, layout.run().value())
+                    .flatMap(existing -> prepare(client, existing))
+                    .then(store(client, plan, tasks));
         });
     }
 
-    private TypedCodec<List<I>> inputCodec(FluxkeeperClient client) {
-        return new TypedCodec<I>(client.codec(), inputs).list();
+    /** Fails if a run exists, and otherwise completes an interrupted deletion, whose results would count for the new run. */
+    private Mono<?> prepare(FluxkeeperClient client, Set<String> existing) {
+        if (existing.contains(RunLayout.PLAN)) {
+            return client.multi()
+                    .create(layout.plan(), null, CreateMode.PERSISTENT)
+                    .delete(layout.plan(), Operation.ANY_VERSION)
+                    .run();
+        }
+        boolean used = existing.stream()
+                .anyMatch(name -> name.equals(RunLayout.OVER)
+                        || name.equals(RunLayout.PAGES)
+                        || name.startsWith(RunLayout.QUEUE));
+        return used ? deleteRest(client) : Mono.empty();
+    }
+
+    private Mono<Void> store(FluxkeeperClient client, Plan plan, List<I> tasks) {
+        TypedCodec<List<I>> codec = new TypedCodec<I>(client.codec(), inputs).list();
+        Flux<Operation> pages = Flux.range(0, plan.pages())
+                .map(page -> Batches.create(
+                        layout.inputs(plan.id(), page),
+                        codec.write(tasks.subList(plan.firstOf(page), plan.firstOf(page + 1)))));
+        return Flux.just(layout.inputs(plan.id()), layout.states(), layout.results())
+                .concatMap(path -> Directories.ensure(client, ZnodePath.of(path)))
+                .thenMany(Batches.of(pages))
+                .flatMap(client.raw()::multi, WRITES_AT_ONCE)
+                .then(names(client, layout.states()))
+                .flatMap(existing -> {
+                    MultiBuilder multi =
+                            client.multi().create(layout.plan(), Plan.JSON.write(plan), CreateMode.PERSISTENT);
+                    byte[] initial = PageState.JSON.write(PageState.NEW);
+                    // An interrupted submission of an older release may have created some states.
+                    IntStream.range(0, plan.pages())
+                            .filter(page -> !existing.contains(Integer.toString(page)))
+                            .forEach(page -> multi.create(layout.state(page), initial, CreateMode.PERSISTENT));
+                    return multi.run();
+                })
+                .then();
+    }
+
+    private static Mono<Set<String>> names(FluxkeeperClient client, String path) {
+        return client.at(path)
+                .childNames()
+                .onErrorComplete(NoNodeException.class)
+                .collect(Collectors.toSet());
     }
 
     private TypedCodec<R> resultCodec(FluxkeeperClient client) {
         return new TypedCodec<>(client.codec(), results);
     }
 
-    private Mono<Void> submitPage(FluxkeeperClient client, Plan plan, int page, List<I> tasks) {
-        byte[] data = inputCodec(client).write(tasks.subList(plan.firstOf(page), plan.firstOf(page + 1)));
-        return client.raw()
-                .create(layout.inputs(plan.submission(), page), data)
-                .then(client.raw().create(layout.state(page), TaskPageRunner.STATES.write(PageState.NEW)))
-                .then()
-                .onErrorComplete(NodeExistsException.class); // another submission created the same initial state
-    }
-
     /**
-     * Executes tasks until the run finishes. If the run has not been submitted or was deleted, waits for a submission
-     * first. Any number of workers may join at any time. A task that fails, or whose result is too large for a znode,
-     * is retried, possibly by another worker. After the last attempt, the failure is recorded as the task's outcome.
+     * Executes tasks until the run finishes. If the run has not been submitted or was deleted, waits for a submission first.
+     * Any number of workers may join at any time, and a free worker takes the next task. A task that fails, or whose result
+     * is too large for a znode, is retried after a delay, preferably by another worker. After the last attempt, the failure
+     * is recorded as the task's outcome.
      *
-     * @param worker this worker's options: {@link Worker#grace} is the time a reassigned task has to finish, and
-     *     {@link Worker#concurrency} is the number of tasks executed at a time
-     * @param work emits the result, or nothing. Results must be small; store a large one elsewhere and return its
-     *     location
+     * @param worker this worker's options: {@link Worker#concurrency(int)} is the number of tasks executed at a time, and
+     *     {@link Worker#grace(Duration)} is the time that they have to finish when the worker drains
+     * @param work emits the result, or nothing. Results must be small; store a large one elsewhere and return its location
      */
     public Mono<Void> work(
             FluxkeeperClient client, Worker worker, Function<? super Task<I>, ? extends Publisher<? extends R>> work) {
-        return whileSubmitted(
-                        client,
-                        plan -> Partitions.of(layout.workers(), plan.pages())
-                                .work(client, worker, holding -> page(client, plan, work, holding))
-                                .takeUntilOther(isOver(client, plan))
-                                .then(Mono.just(plan)))
-                .next()
-                .then();
+        return Mono.defer(() -> {
+            if (client.sessionTimeout().isZero()) {
+                return Mono.error(new IllegalArgumentException(
+                        "a worker needs a session, but this client was built withoutSession()"));
+            }
+            TaskWorker<I, R> running =
+                    new TaskWorker<>(worker, new TypedCodec<>(client.codec(), inputs), resultCodec(client), work);
+            Flux<Boolean> ended = Run.follow(client, layout)
+                    .switchMap(found -> running.isDraining()
+                            ? Mono.just(true)
+                            : found.map(run ->
+                                            running.work(run, rules(run.plan())).thenReturn(true))
+                                    .orElseGet(Mono::empty));
+            return Mono.firstWithSignal(running.drained(), ended.next().then());
+        });
     }
 
-    private Mono<Void> page(
-            FluxkeeperClient client,
-            Plan plan,
-            Function<? super Task<I>, ? extends Publisher<? extends R>> work,
-            Holding holding) {
-        return Mono.defer(() -> TaskPageRunner.run(
-                        client, layout, plan, inputCodec(client), resultCodec(client), work, holding))
-                // Each retry reads the state of this page of tasks again.
-                .retryWhen(RetryPolicy.of("page " + holding.partition() + " of " + layout.run()))
-                .onErrorComplete(LeaseLostException.class); // another worker takes over
-    }
-
-    /**
-     * Streams the progress of this batch of tasks, from its submission until it finishes. A slow subscriber skips to
-     * the latest progress.
-     */
+    /** Streams the progress of this batch of tasks, from its submission until it finishes. A slow subscriber skips to the latest progress. */
     public Flux<Progress> progress(FluxkeeperClient client) {
-        return whileSubmitted(client, plan -> progress(client, plan)).takeUntil(Progress::isOver);
+        return whileSubmitted(client, Run::progress).distinctUntilChanged().takeUntil(Progress::isOver);
     }
 
-    private Mono<Progress> isOver(FluxkeeperClient client, Plan plan) {
-        return progress(client, plan).filter(Progress::isOver).next();
-    }
-
-    private Flux<Progress> progress(FluxkeeperClient client, Plan plan) {
-        return states(client)
-                .map(states -> new Progress(
-                        plan.tasks(),
-                        states.stream().mapToInt(state -> state.done().size()).sum(),
-                        states.stream().mapToInt(state -> state.failed().size()).sum()))
-                .distinctUntilChanged();
-    }
-
-    private Flux<List<PageState>> states(FluxkeeperClient client) {
-        return Children.of(client, ZnodePath.of(layout.states()))
-                .map(pages -> pages.stream()
-                        .map(page -> TaskPageRunner.STATES.read(page.data()))
-                        .filter(Objects::nonNull)
-                        .toList());
-    }
-
-    /**
-     * Streams which worker is assigned which tasks. Tasks are assigned in pages, which are roughly equal slices of the
-     * batch.
-     */
+    /** Streams the workers, each with the pages of the tasks that it is running. Pages are at most 200 roughly equal slices of the batch. */
     public Flux<List<Share>> shares(FluxkeeperClient client) {
-        return whileSubmitted(
-                client, plan -> Partitions.of(layout.workers(), plan.pages()).shares(client));
+        return whileSubmitted(client, Run::shares);
     }
 
     /**
-     * Waits for this batch of tasks to finish and emits the results in input order, skipping tasks without a result.
-     * Fails with {@link TaskFailedException} if a task failed permanently.
+     * Waits for this batch of tasks to finish and emits the results in input order, skipping tasks without a result. If
+     * tasks have failed permanently, fails with {@link TaskFailedException} after the results of the others.
      */
     public Flux<R> results(FluxkeeperClient client) {
-        return whileSubmitted(client, plan -> isOver(client, plan).thenReturn(plan))
-                .next()
-                .flatMapMany(plan -> states(client)
-                        .next()
-                        .flatMapMany(states -> failureOf(states)
-                                .switchIfEmpty(Flux.range(0, plan.tasks())
-                                        .flatMapSequential(
-                                                task -> client.raw()
-                                                        .get(layout.result(task))
-                                                        .mapNotNull(read -> resultCodec(client)
-                                                                .read(read.data())),
-                                                READS_AT_ONCE))));
+        return Flux.defer(() -> {
+            List<TaskOutcome<R>> failed = new ArrayList<>();
+            return outcomes(client)
+                    .doOnNext(outcome -> {
+                        if (outcome.failure() != null) {
+                            failed.add(outcome);
+                        }
+                    })
+                    .<R>mapNotNull(TaskOutcome::result)
+                    .concatWith(Mono.defer(() -> failed.isEmpty()
+                            ? Mono.empty()
+                            : Mono.error(new TaskFailedException(
+                                    failed.get(0).number(),
+                                    failed.size() - 1,
+                                    String.valueOf(failed.get(0).failure())))));
+        });
     }
 
-    private Flux<R> failureOf(List<PageState> states) {
-        TreeMap<Integer, String> failed = new TreeMap<>();
-        states.forEach(state -> failed.putAll(state.failed()));
-        Map.Entry<Integer, String> first = failed.firstEntry();
-        return first == null
-                ? Flux.empty()
-                : Flux.error(new TaskFailedException(first.getKey(), failed.size() - 1, first.getValue()));
+    /** Waits for this batch of tasks to finish, and emits each task's result or failure in input order. */
+    public Flux<TaskOutcome<R>> outcomes(FluxkeeperClient client) {
+        return whileSubmitted(
+                        client, run -> run.progress().filter(Progress::isOver).map(over -> run))
+                .next()
+                .switchIfEmpty(Mono.error(ClientClosedException::new))
+                .flatMapMany(run -> run.outcomes(resultCodec(client), true));
+    }
+
+    /** Like {@link #outcomes}, but does not wait, and leaves out the unfinished tasks. Fails with {@link NoNodeException} if there is no run. */
+    public Flux<TaskOutcome<R>> outcomesSoFar(FluxkeeperClient client) {
+        return current(client).flatMapMany(run -> run.outcomes(resultCodec(client), false));
     }
 
     /**
-     * Waits until this batch of tasks is submitted, then calls {@code then} with the batch's plan and subscribes to the
-     * result. If the batch is deleted, cancels that subscription and waits for the next submission.
+     * Gives the permanently failed tasks a fresh set of attempts, and emits their number. Workers end with the run, so
+     * call {@link #work} again if it was over. Fails with {@link NoNodeException} if there is no run.
      */
-    private <T> Flux<T> whileSubmitted(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
-        return Children.of(client, layout.run())
-                .map(children -> children.stream()
-                        .filter(child -> child.name().equals(RunLayout.PLAN) && child.data() != null)
-                        .findFirst()
-                        .map(child -> PLANS.read(child.data())))
-                .distinctUntilChanged()
-                .switchMap(plan -> plan.map(then).orElseGet(Flux::never));
+    public Mono<Long> retryFailed(FluxkeeperClient client) {
+        return current(client).flatMap(run -> new RunSummary(run).reopen());
+    }
+
+    private Mono<Run> current(FluxkeeperClient client) {
+        return client.raw()
+                .get(layout.plan())
+                .mapNotNull(read -> Plan.JSON.read(read.data()))
+                .zipWith(
+                        client.at(layout.over()).stat().hasElement(),
+                        (plan, over) -> new Run(client, layout, plan, over));
+    }
+
+    /** Subscribes to {@code then} while the run exists, and anew whenever the run changes its phase. */
+    private <T> Flux<T> whileSubmitted(FluxkeeperClient client, Function<Run, Publisher<T>> then) {
+        return Run.follow(client, layout).switchMap(run -> run.map(then).orElseGet(Flux::empty));
     }
 
     /**

@@ -1,0 +1,87 @@
+package io.fluxkeeper.client.recipe.lock;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.support.BlockingContext;
+import io.fluxkeeper.core.protocol.LockKind;
+import io.fluxkeeper.core.protocol.RecipeRequest;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
+
+/** The locks under which some work runs, innermost first. The work's Reactor context carries them. */
+record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
+    /** Returns null outside the work of any lock. */
+    static @Nullable HeldLocks of(ContextView context) {
+        return (context.hasKey(HeldLocks.class) ? context : BlockingContext.current())
+                .getOrDefault(HeldLocks.class, null);
+    }
+
+    static Context add(Context context, Grant grant, @Nullable HeldLocks outer) {
+        return context.put(HeldLocks.class, new HeldLocks(grant, outer));
+    }
+
+    /** Returns the grant that the request re-enters, or null. Shared locks always re-enter, since they would deadlock behind a waiting writer. */
+    @Nullable Grant covering(FluxkeeperClient client, LockSpec wanted) {
+        for (Grant held : grantsOf(client)) {
+            boolean covers = wanted.parts().stream()
+                    .allMatch(lock -> covers(partAt(held, client, lock), lock, wanted.isReentrant()));
+            // The fence resolves paths against the root of the client that took the lock.
+            if (covers && held.timer.client().root().equals(client.root())) {
+                return held;
+            }
+        }
+        return null;
+    }
+
+    private static boolean covers(RecipeRequest.@Nullable Target held, RecipeRequest.Target wanted, boolean reentrant) {
+        if (held == null) {
+            return false;
+        }
+        boolean same = held.kind() == wanted.kind() && held.permits() >= wanted.permits();
+        return reentrant ? same || held.kind() == LockKind.EXCLUSIVE : same && held.kind() == LockKind.SHARED;
+    }
+
+    /** Returns why the request would wait for these locks; null if it would not. */
+    @Nullable String conflict(FluxkeeperClient client, LockSpec wanted) {
+        for (RecipeRequest.Target lock : wanted.parts()) {
+            int permits = lock.permits();
+            for (Grant held : grantsOf(client)) {
+                RecipeRequest.Target part = partAt(held, client, lock);
+                permits += part == null || part.kind() == LockKind.SHARED && lock.kind() == LockKind.SHARED
+                        ? 0
+                        : part.permits();
+            }
+            if (permits > lock.permitsMax()) {
+                return "the lock on " + lock.path()
+                        + " is already held by the work that asks for it, which would wait for itself: "
+                        + (wanted.isReentrant()
+                                ? "a re-entry must not ask for more than one outer lock holds"
+                                : "pass the fence on, or use LockSpec.reentrant()");
+            }
+        }
+        return null;
+    }
+
+    private Set<Grant> grantsOf(FluxkeeperClient client) {
+        Set<Grant> grants = new LinkedHashSet<>();
+        for (HeldLocks at = this; at != null; at = at.outer) {
+            if (at.grant.timer.client().recipeHost() == client.recipeHost() && !at.grant.isReleased()) {
+                grants.add(at.grant);
+            }
+        }
+        return grants;
+    }
+
+    private static RecipeRequest.@Nullable Target partAt(
+            Grant held, FluxkeeperClient client, RecipeRequest.Target wanted) {
+        ZnodePath path = client.root().resolve(wanted.path());
+        ZnodePath root = held.timer.client().root();
+        return held.spec.parts().stream()
+                .filter(part -> root.resolve(part.path()).equals(path))
+                .findFirst()
+                .orElse(null);
+    }
+}

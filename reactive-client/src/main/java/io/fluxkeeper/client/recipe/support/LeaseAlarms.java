@@ -1,0 +1,60 @@
+package io.fluxkeeper.client.recipe.support;
+
+import io.fluxkeeper.core.SessionId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+
+/** Lets all work of a client share one timer per session and safety margin, since a timer would cost more than a lock. Thread-safe. */
+final class LeaseAlarms {
+    private record Key(SessionId session, Duration margin) {}
+
+    /** The subscribers of each running timer. Guarded by this object's monitor. */
+    private final Map<Key, Set<MonoSink<Void>>> waiting = new HashMap<>();
+
+    private LeaseAlarms() {}
+
+    /** Completes when the lease has run out or its session has ended. */
+    static Mono<Void> awaitExpiry(LeaseTimer lease) {
+        return Mono.create(sink ->
+                lease.client().attachment(LeaseAlarms.class, LeaseAlarms::new).add(lease, sink));
+    }
+
+    private void add(LeaseTimer lease, MonoSink<Void> sink) {
+        Key key = new Key(lease.session(), lease.margin());
+        boolean first;
+        Set<MonoSink<Void>> sinks;
+        synchronized (this) {
+            first = !waiting.containsKey(key);
+            sinks = waiting.computeIfAbsent(key, absent -> new LinkedHashSet<>());
+            sinks.add(sink);
+        }
+        sink.onCancel(() -> remove(sinks, sink));
+        if (first) {
+            // Check again after each wait, because a heartbeat may have extended the lease.
+            Mono<Void> runsOut = Mono.defer(() -> Mono.delay(lease.left()))
+                    .repeat(() -> !lease.left().isZero() && keepIfUsed(key, sinks))
+                    .then();
+            Runnable expire = () -> take(key, sinks).forEach(MonoSink::success);
+            Mono.firstWithSignal(lease.sessionOver(), runsOut).subscribe(null, noScheduler -> expire.run(), expire);
+        }
+    }
+
+    private synchronized void remove(Set<MonoSink<Void>> sinks, MonoSink<Void> sink) {
+        sinks.remove(sink);
+    }
+
+    private synchronized boolean keepIfUsed(Key key, Set<MonoSink<Void>> sinks) {
+        return !sinks.isEmpty() || !take(key, sinks).isEmpty();
+    }
+
+    private synchronized List<MonoSink<Void>> take(Key key, Set<MonoSink<Void>> sinks) {
+        waiting.computeIfPresent(key, (same, current) -> current == sinks ? null : current);
+        return List.copyOf(sinks);
+    }
+}

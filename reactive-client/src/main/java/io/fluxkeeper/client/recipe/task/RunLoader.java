@@ -1,0 +1,168 @@
+package io.fluxkeeper.client.recipe.task;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.MultiBuilder;
+import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.recipe.lock.LeaseLostException;
+import io.fluxkeeper.client.recipe.support.Children;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.work.Claim;
+import io.fluxkeeper.client.support.TypedCodec;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.Avoidance;
+import io.fluxkeeper.core.layout.ElementName;
+import io.fluxkeeper.core.layout.QueueLayout;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Moves a run onto its queue. Every release submits a run as pages of inputs, so that any release can work on it. The
+ * first worker creates the queue with one element, whose work is to add the unfinished tasks. If that worker dies, another continues.
+ */
+final class RunLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(RunLoader.class);
+    private static final int PAGES_AT_ONCE = 8;
+
+    private record Addition(int task, List<Operation> operations) {}
+
+    private final Run run;
+    private final FluxkeeperClient client;
+    private final RunLayout layout;
+    private final Plan plan;
+    private final QueueLayout queue;
+
+    RunLoader(Run run) {
+        this.run = run;
+        this.client = run.client();
+        this.layout = run.layout();
+        this.plan = run.plan();
+        this.queue = run.queue();
+    }
+
+    /**
+     * Creates the queue once no worker of an older release is registered. The caller learns of that from the changed plan,
+     * so this completes only if older workers finish the run instead.
+     */
+    Mono<Void> createQueue() {
+        // Each transaction fails if an older worker has registered in the meantime.
+        Mono<Void> unused =
+                Mono.defer(() -> createQueue(multi -> multi.create(layout.pages(), null, CreateMode.PERSISTENT)
+                        .delete(layout.pages(), Operation.ANY_VERSION)));
+        Mono<Void> abandoned = Children.of(client, layout.olderWorkers())
+                .map(List::isEmpty)
+                .distinctUntilChanged()
+                .doOnNext(none -> {
+                    if (!none) {
+                        LOG.warn(
+                                "workers of an older release are running {}; this worker waits until they have left",
+                                layout.run());
+                    }
+                })
+                .filter(none -> none)
+                .next()
+                .then(client.raw()
+                        .create(layout.olderWorkers().value(), null)
+                        .onErrorComplete(NodeExistsException.class))
+                .then(Mono.defer(() ->
+                        createQueue(multi -> multi.delete(layout.olderWorkers().value(), Operation.ANY_VERSION))));
+        return RetryPolicy.acrossSessions(
+                client,
+                "starting the run " + layout.run(),
+                (session, id) -> unused.onErrorResume(
+                        NodeExistsException.class,
+                        used -> Mono.firstWithSignal(
+                                run.progress().filter(Progress::isOver).next().then(), abandoned)));
+    }
+
+    private Mono<Void> createQueue(UnaryOperator<MultiBuilder> noOlderWorkers) {
+        MultiBuilder multi = client.multi().check(layout.inputs(plan.id()), Operation.ANY_VERSION);
+        multi.create(queue.path().value(), null, CreateMode.PERSISTENT);
+        noOlderWorkers.apply(multi).set(layout.plan(), Plan.JSON.write(plan.onQueue()));
+        for (ZnodePath directory :
+                List.of(queue.ready(), queue.delayed(), queue.claims(), queue.failed(), queue.consumers())) {
+            multi.create(directory.value(), null, CreateMode.PERSISTENT);
+        }
+        return multi.create(queue.ready().child(RunLayout.LOADER).value(), "0", CreateMode.PERSISTENT)
+                .run()
+                .onErrorComplete(failure -> failure instanceof NodeExistsException faster
+                        && queue.path().value().equals(faster.path()))
+                .then(Mono.never());
+    }
+
+    /** Adds the tasks from the loader's position on. Each transaction also advances that position. */
+    <I> Mono<Void> load(Claim loader, TypedCodec<I> codec) {
+        String position = loader.path().value();
+        Flux<Addition> additions = client.raw()
+                .get(position)
+                .zipWith(run.stateZnodes().next())
+                .flatMapMany(read -> additions(Integer.parseInt(read.getT1().text()), read.getT2(), codec));
+        Flux<?> loading = Batches.of(additions, Addition::operations)
+                .concatMap(batch -> loader.fence().run(multi -> {
+                    batch.forEach(addition -> multi.addAll(addition.operations()));
+                    return multi.set(
+                            position,
+                            Integer.toString(batch.get(batch.size() - 1).task() + 1));
+                }))
+                .retryWhen(RetryPolicy.of("adding the tasks of " + layout.run()));
+        return loader.run(() -> loading, null).then(loader.done()).onErrorComplete(LeaseLostException.class);
+    }
+
+    private <I> Flux<Addition> additions(int from, List<Children.Child> stateZnodes, TypedCodec<I> codec) {
+        Map<String, PageState> states =
+                stateZnodes.stream().collect(Collectors.toMap(Children.Child::name, page -> PageState.of(page.data())));
+        return Flux.range(0, plan.pages())
+                .filter(page -> plan.firstOf(page + 1) > from)
+                .flatMapSequential(
+                        page -> client.raw().get(layout.inputs(plan.id(), page)).flatMapIterable(read -> {
+                            List<I> inputs = inputs(codec, read.data());
+                            PageState state = states.getOrDefault(page.toString(), PageState.NEW);
+                            return IntStream.range(Math.max(from, plan.firstOf(page)), plan.firstOf(page + 1))
+                                    .filter(task -> !state.done().contains(task))
+                                    .mapToObj(task ->
+                                            addition(task, codec.write(inputs.get(task - plan.firstOf(page))), state))
+                                    .toList();
+                        }),
+                        PAGES_AT_ONCE);
+    }
+
+    private <I> List<I> inputs(TypedCodec<I> codec, byte @Nullable [] page) {
+        try {
+            return Objects.requireNonNull(codec.list().read(page));
+        } catch (IllegalArgumentException wrongType) {
+            throw new IllegalArgumentException(
+                    "the list of inputs of " + layout.run() + " " + wrongType.getMessage(), wrongType);
+        }
+    }
+
+    /** Carries over the failures that older workers have recorded. */
+    private Addition addition(int task, byte[] input, PageState state) {
+        String name = RunLayout.element(task);
+        String reason = state.failed().get(task);
+        if (reason != null) {
+            ZnodePath failed = queue.failed().child(name);
+            return new Addition(
+                    task,
+                    List.of(
+                            Batches.create(failed.value(), input),
+                            Batches.create(QueueLayout.reason(failed).value(), ZnodeData.text(reason))));
+        }
+        for (int failures = state.failures().getOrDefault(task, 0); failures > 0; failures--) {
+            name = ElementName.afterFailure(name, Zxid.ZERO, Avoidance.NONE);
+        }
+        return new Addition(
+                task, List.of(Batches.create(queue.ready().child(name).value(), input)));
+    }
+}

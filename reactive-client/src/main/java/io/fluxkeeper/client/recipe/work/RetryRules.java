@@ -1,0 +1,44 @@
+package io.fluxkeeper.client.recipe.work;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happens to work that fails or takes too long.
+ *
+ * @param attempts the number of failures after which an element is set aside
+ * @param firstDelay the delay after the first failure, which doubles with each further one
+ * @param timeLimit the longest time for one attempt; null for no limit
+ */
+public record RetryRules(
+        int attempts, Duration firstDelay, @Nullable Duration timeLimit) {
+    public static final Duration USUAL_DELAY = Duration.ofSeconds(1);
+
+    /** An element that was started this often without an outcome probably crashes its consumers, and is set aside. */
+    public static final int STARTS_MAX = 20;
+
+    private static final Duration GROWN_DELAY_MAX = Duration.ofMinutes(1);
+    private static final Duration OPTION_MAX = Duration.ofDays(365);
+    private static final int DOUBLINGS_MAX = 20;
+
+    public static Duration checkedDelay(Duration delay) {
+        return checked("retryDelay", delay, Duration.ZERO);
+    }
+
+    public static Duration checkedTimeLimit(Duration limit) {
+        return checked("timeLimit", limit, Duration.ofMillis(1));
+    }
+
+    private static Duration checked(String option, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(OPTION_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    option + " must be " + min.toMillis() + " ms to " + OPTION_MAX.toDays() + " days, not " + value);
+        }
+        return value;
+    }
+
+    long delayMillis(int failures) {
+        long first = firstDelay.toMillis();
+        return Math.max(first, Math.min(first << Math.min(failures - 1, DOUBLINGS_MAX), GROWN_DELAY_MAX.toMillis()));
+    }
+}
