@@ -43,11 +43,13 @@ final class PeerDisk {
 
     private final Ensemble ensemble;
     private final Algorithm consensus;
+    private final int semanticsVersion;
     private final FaultyFiles files = new FaultyFiles();
     private final VersionedStateFiles states = new VersionedStateFiles();
     private int starts;
 
-    PeerDisk(Ensemble ensemble, Algorithm consensus) {
+    PeerDisk(Ensemble ensemble, Algorithm consensus, int semanticsVersion) {
+        this.semanticsVersion = semanticsVersion;
         this.ensemble = ensemble;
         this.consensus = consensus;
     }
@@ -71,7 +73,7 @@ final class PeerDisk {
                 ensemble.peers(),
                 false,
                 JOURNAL,
-                SemanticsVersion.known(),
+                semanticsVersion,
                 random.nextInt());
         try {
             return PeerRecovery.start(files, states, options);
@@ -82,7 +84,13 @@ final class PeerDisk {
 
     Replica replica(PeerRecovery.Recovered recovered, SplittableRandom random) {
         return new Replica(
-                new ReplicaConfig(ensemble, ++starts, TICK_MILLIS, ReplicaConfig.Bounds.DEFAULT, "simulated", true),
+                new ReplicaConfig(
+                        ensemble,
+                        ++starts,
+                        TICK_MILLIS,
+                        ReplicaConfig.Bounds.DEFAULT,
+                        "simulated",
+                        semanticsVersion > SemanticsVersion.FOUNDING),
                 broadcast(recovered.log(), random),
                 recovered.state(),
                 recovered.lastBatch(),

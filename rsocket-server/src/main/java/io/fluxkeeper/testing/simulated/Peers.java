@@ -25,12 +25,12 @@ final class Peers {
     private final Mesh mesh;
 
     /** Starts all peers. */
-    Peers(World world, int count, Algorithm consensus) {
+    Peers(World world, int count, Algorithm consensus, int semanticsVersion) {
         this.world = world;
         this.mesh = new Mesh(world);
         SortedSet<PeerId> ids = new TreeSet<>();
         IntStream.rangeClosed(1, count).forEach(id -> ids.add(new PeerId(id)));
-        ids.forEach(id -> disks.put(id, new PeerDisk(new Ensemble(id, ids), consensus)));
+        ids.forEach(id -> disks.put(id, new PeerDisk(new Ensemble(id, ids), consensus, semanticsVersion)));
         ids.forEach(this::start);
     }
 

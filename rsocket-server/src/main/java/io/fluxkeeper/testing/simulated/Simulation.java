@@ -2,6 +2,7 @@ package io.fluxkeeper.testing.simulated;
 
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class Simulation {
     private final Algorithm consensus;
     private final long firstSeed;
     private final int seedCount;
+    private final int semanticsVersion;
 
     /** A test. It runs once per seed, so it must create all of its state itself. */
     @FunctionalInterface
@@ -42,11 +44,12 @@ public final class Simulation {
     /** The result of one run; {@code failure} is null if the run passed. */
     record Outcome(Timeline timeline, @Nullable Throwable failure) {}
 
-    private Simulation(int peerCount, Algorithm consensus, long firstSeed, int seedCount) {
+    private Simulation(int peerCount, Algorithm consensus, long firstSeed, int seedCount, int semanticsVersion) {
         this.peerCount = peerCount;
         this.consensus = consensus;
         this.firstSeed = firstSeed;
         this.seedCount = seedCount;
+        this.semanticsVersion = semanticsVersion;
     }
 
     /**
@@ -58,11 +61,16 @@ public final class Simulation {
         if (count < 1 || count > PEERS_MAX) {
             throw new IllegalArgumentException("a simulation must have 1 to " + PEERS_MAX + " peers, not " + count);
         }
-        return new Simulation(count, Algorithm.ZAB, 1, SEEDS_DEFAULT);
+        return new Simulation(count, Algorithm.ZAB, 1, SEEDS_DEFAULT, SemanticsVersion.known());
     }
 
     public Simulation consensus(Algorithm algorithm) {
-        return new Simulation(peerCount, algorithm, firstSeed, seedCount);
+        return new Simulation(peerCount, algorithm, firstSeed, seedCount, semanticsVersion);
+    }
+
+    /** Uses peers that support no semantics version above this one. */
+    Simulation semanticsVersion(int version) {
+        return new Simulation(peerCount, consensus, firstSeed, seedCount, version);
     }
 
     /** Uses the seeds 1 to {@code count}. */
@@ -75,7 +83,7 @@ public final class Simulation {
         if (count < 1) {
             throw new IllegalArgumentException("a simulation must have at least 1 seed, not " + count);
         }
-        return new Simulation(peerCount, consensus, first, count);
+        return new Simulation(peerCount, consensus, first, count, semanticsVersion);
     }
 
     /** Uses only this seed. */
@@ -115,7 +123,7 @@ public final class Simulation {
     Outcome runOnce(long seed, Scenario scenario) {
         World world = World.of(seed);
         Timeline timeline = world.timeline();
-        Peers peers = new Peers(world, peerCount, consensus);
+        Peers peers = new Peers(world, peerCount, consensus, semanticsVersion);
         Disposable overrides = Disposables.composite(
                 VirtualSchedulers.use(timeline),
                 RandomSource.use(world.random().split()),
