@@ -44,6 +44,27 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
         return new Zxid(epoch << COUNTER_BITS | counter);
     }
 
+    /**
+     * Parses the form that {@link #toString} prints, such as {@code 4:17}, or the packed number.
+     *
+     * @throws IllegalArgumentException if the text is neither
+     */
+    public static Zxid parse(String text) {
+        if (text.matches("[0-9]{1,18}:[0-9]{1,18}")) {
+            int colon = text.indexOf(':');
+            return of(Long.parseLong(text.substring(0, colon)), Long.parseLong(text.substring(colon + 1)));
+        }
+        if (!text.matches("[0-9]{1,19}")) {
+            throw new IllegalArgumentException(
+                    "a zxid must be EPOCH:COUNTER, such as 4:17, or a number, not '" + text + "'");
+        }
+        try {
+            return new Zxid(Long.parseLong(text));
+        } catch (NumberFormatException tooLarge) {
+            throw new IllegalArgumentException("a zxid must fit in 63 bits; '" + text + "' is too large", tooLarge);
+        }
+    }
+
     public long epoch() {
         return value >>> COUNTER_BITS;
     }

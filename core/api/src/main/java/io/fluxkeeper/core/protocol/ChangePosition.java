@@ -2,7 +2,10 @@ package io.fluxkeeper.core.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fluxkeeper.core.Zxid;
+import java.util.HexFormat;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,9 @@ public record ChangePosition(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements Comparable<ChangePosition> {
     /** The ordinal which means that the client has seen all changes of the transaction. */
     public static final int ALL = Integer.MAX_VALUE;
+
+    private static final Pattern WITH_ORDINAL = Pattern.compile("(.*)\\+([0-9]{1,9})");
+    private static final Pattern HISTORY = Pattern.compile("[0-9a-fA-F]{8}");
 
     public ChangePosition {
         if (zxid == null) {
@@ -46,6 +52,35 @@ public record ChangePosition(
         return new ChangePosition(zxid, ALL, history);
     }
 
+    /**
+     * Parses the form that {@link #toString} and the command line print.
+     *
+     * @throws IllegalArgumentException if the text is not a position
+     */
+    public static ChangePosition parse(String text) {
+        int at = text.indexOf('@');
+        String place = at < 0 ? text : text.substring(0, at);
+        Integer history = at < 0 ? null : parseHistory(text.substring(at + 1));
+        Matcher both = WITH_ORDINAL.matcher(place);
+        return both.matches()
+                ? new ChangePosition(Zxid.parse(both.group(1)), Integer.valueOf(both.group(2)), history)
+                : after(Zxid.parse(place), history);
+    }
+
+    /** Same as {@link #parse}, under a name that Spring finds when it converts a header or a request parameter. */
+    public static ChangePosition of(String text) {
+        return parse(text);
+    }
+
+    private static Integer parseHistory(String digits) {
+        if (!HISTORY.matcher(digits).matches()) {
+            throw new IllegalArgumentException(
+                    "the history id after @ in a watch position must be 8 hexadecimal digits, not '" + digits
+                            + "'; copy the whole position as watch printed it");
+        }
+        return HexFormat.fromHexDigits(digits);
+    }
+
     /** Whether the given change comes after this position. */
     public boolean precedes(Zxid changeZxid, int changeOrdinal) {
         int byZxid = changeZxid.compareTo(zxid);
@@ -66,5 +101,16 @@ public record ChangePosition(
     @Override
     public int hashCode() {
         return Objects.hash(zxid, ordinal);
+    }
+
+    /**
+     * Formats the position as in {@code 4:17+2@9f3c01ab}: the zxid, the ordinal unless it is {@link #ALL}, and the
+     * history if it is known.
+     */
+    @Override
+    public String toString() {
+        return zxid
+                + (ordinal == ALL ? "" : "+" + ordinal)
+                + (history == null ? "" : "@" + HexFormat.of().toHexDigits(history.intValue()));
     }
 }

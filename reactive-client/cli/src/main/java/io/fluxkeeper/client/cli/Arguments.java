@@ -5,9 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -16,8 +14,6 @@ import picocli.CommandLine.TypeConversionException;
 final class Arguments {
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
     private static final Pattern WINDOWS_PATH = Pattern.compile("[A-Za-z]:[/\\\\]");
-    private static final Pattern EPOCH_AND_COUNTER = Pattern.compile("([0-9]{1,18}):([0-9]{1,18})");
-    private static final Pattern PACKED = Pattern.compile("[0-9]{1,19}");
 
     private Arguments() {}
 
@@ -76,61 +72,23 @@ final class Arguments {
     static final class ZxidConverter implements ITypeConverter<Zxid> {
         @Override
         public Zxid convert(String text) {
-            try {
-                Matcher both = EPOCH_AND_COUNTER.matcher(text);
-                if (both.matches()) {
-                    return Zxid.of(Long.parseLong(both.group(1)), Long.parseLong(both.group(2)));
-                }
-                if (PACKED.matcher(text).matches()) {
-                    return new Zxid(Long.parseLong(text));
-                }
-            } catch (NumberFormatException tooLarge) {
-                throw new TypeConversionException("a zxid must fit in 63 bits; '" + text + "' is too large");
-            } catch (IllegalArgumentException outOfRange) {
-                throw new TypeConversionException(outOfRange.getMessage());
-            }
-            throw new TypeConversionException(
-                    "a zxid must be EPOCH:COUNTER, such as 4:17, or a number, not '" + text + "'");
+            return parsed(text, Zxid::parse);
         }
     }
 
-    /**
-     * Parses a change position such as {@code 4:17+2@9f3c01ab}. It starts with a zxid. The optional {@code +N} means
-     * that only the first N changes of that transaction were seen. The optional history number after {@code @} detects
-     * that the ensemble was wiped or restored.
-     */
+    /** Parses a change position such as {@code 4:17+2@9f3c01ab}. */
     static final class PositionConverter implements ITypeConverter<ChangePosition> {
-
-        private static final Pattern WITH_ORDINAL = Pattern.compile("(.*)\\+([0-9]{1,9})");
-        private static final Pattern HISTORY = Pattern.compile("[0-9a-fA-F]{8}");
-
         @Override
         public ChangePosition convert(String text) {
-            int at = text.indexOf('@');
-            String place = at < 0 ? text : text.substring(0, at);
-            Integer history = at < 0 ? null : history(text.substring(at + 1));
-            ZxidConverter zxid = new ZxidConverter();
-            Matcher both = WITH_ORDINAL.matcher(place);
-            return both.matches()
-                    ? new ChangePosition(zxid.convert(both.group(1)), Integer.valueOf(both.group(2)), history)
-                    : ChangePosition.after(zxid.convert(place), history);
+            return parsed(text, ChangePosition::parse);
         }
+    }
 
-        private static Integer history(String digits) {
-            if (!HISTORY.matcher(digits).matches()) {
-                throw new TypeConversionException(
-                        "the history id after @ in a watch position must be 8 hexadecimal digits, not '" + digits
-                                + "'; copy the whole position as watch printed it");
-            }
-            return HexFormat.fromHexDigits(digits);
-        }
-
-        /** Formats a position so that {@link #convert} can parse it. */
-        static String text(ChangePosition position) {
-            Integer history = position.history();
-            return position.zxid()
-                    + (position.ordinal() == ChangePosition.ALL ? "" : "+" + position.ordinal())
-                    + (history == null ? "" : "@" + HexFormat.of().toHexDigits(history.intValue()));
+    private static <T> T parsed(String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new TypeConversionException(invalid.getMessage());
         }
     }
 

@@ -55,7 +55,7 @@ final class EventFormatter {
      */
     static @Nullable String position(TreeEvent event) {
         ChangePosition position = event.position();
-        return position == null ? null : Arguments.PositionConverter.text(position);
+        return position == null ? null : position.toString();
     }
 
     static String type(TreeEvent event) {

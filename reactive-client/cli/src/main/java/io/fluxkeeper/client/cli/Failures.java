@@ -54,8 +54,7 @@ final class Failures {
             return message.contains(path) ? message : message + " (" + path + ")";
         }
         if (failure instanceof SubscriberStalledException stalled && stalled.position() != null) {
-            return "SUBSCRIBER_STALLED: " + message + "; resume with --from "
-                    + Arguments.PositionConverter.text(stalled.position());
+            return "SUBSCRIBER_STALLED: " + message + "; resume with --from " + stalled.position();
         }
         return failure instanceof FluxkeeperException ? message : "unexpected error: " + message;
     }
