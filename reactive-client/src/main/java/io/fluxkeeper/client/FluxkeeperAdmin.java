@@ -34,12 +34,14 @@ public final class FluxkeeperAdmin {
      * {@link ErrorCode#QUOTA_EXCEEDED}. Fails with {@link NoNodeException} if the znode does not exist.
      */
     public Mono<Void> setQuota(String path, QuotaLimits limits) {
-        return root.checked(() -> new QuotaZnodes(client.withoutRoot(), root.resolve(path)).set(limits));
+        return root.checked(() -> session.inOrder(
+                root.resolve(path), new QuotaZnodes(client.withoutRoot(), root.resolve(path)).set(limits)));
     }
 
     /** Removes the quota of a subtree. Fails with {@link NoNodeException} if no quota is set. */
     public Mono<Void> deleteQuota(String path) {
-        return root.checked(() -> new QuotaZnodes(client.withoutRoot(), root.resolve(path)).delete());
+        return root.checked(() -> session.inOrder(
+                root.resolve(path), new QuotaZnodes(client.withoutRoot(), root.resolve(path)).delete()));
     }
 
     /** The connected peer's view of itself and the ensemble. */

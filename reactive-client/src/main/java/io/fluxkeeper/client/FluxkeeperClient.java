@@ -113,12 +113,15 @@ public final class FluxkeeperClient extends DeprecatedOperations {
 
     /**
      * Converts a value to znode data, as every write does: text becomes UTF-8, a byte array stays as it is, and any
-     * other object goes through the {@link #codec}.
+     * other object goes through the {@link #codec}. A {@link Znode} or another result with data, a {@code ByteBuffer}
+     * and an {@code Optional} stand for their content.
      *
-     * @throws IllegalArgumentException if the codec rejects the value
+     * @throws IllegalArgumentException if the codec rejects the value, or if it is not a value at all, such as a
+     *     publisher, a lambda or an ACL
      */
     public byte[] encode(Object value) {
-        return Values.encode(codec, value);
+        byte[] data = Values.encode(codec, value);
+        return data == null ? new byte[0] : data;
     }
 
     /**

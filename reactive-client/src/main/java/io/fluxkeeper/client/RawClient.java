@@ -109,7 +109,9 @@ public final class RawClient {
         return root.checked(() -> {
             if (!root.isNone() && "/".equals(spec.path()) && !spec.mode().isSequential()) {
                 FluxkeeperClient whole = client.withoutRoot();
-                return MissingZnodes.withParents(whole, root.top(), whole.raw().create(spec.at(root.top())));
+                return session.inOrder(
+                        root.top(),
+                        MissingZnodes.withParents(whole, root.top(), whole.raw().create(spec.at(root.top()))));
             }
             Operation.Create create = RootPrefixer.create(root, spec.operation());
             if (create.mode().isEphemeral() && !session.options().session()) {
@@ -252,6 +254,10 @@ public final class RawClient {
     public Mono<ServerReply.DataSet> getAndSet(String path, byte @Nullable [] data, int version) {
         return root.checked(
                 () -> set(new Operation.SetData(root.resolve(path), NullableBytes.of(data), version, true)));
+    }
+
+    Mono<Stat> put(ZnodePath path, byte @Nullable [] data) {
+        return root.checked(() -> new Upsert(client.withoutRoot(), root.resolve(path), data).run(session));
     }
 
     private Mono<ServerReply.DataSet> set(Operation.SetData set) {

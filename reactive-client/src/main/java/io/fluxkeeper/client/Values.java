@@ -1,25 +1,46 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.support.PlainValues;
 import io.fluxkeeper.client.support.TypedCodec;
+import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodeData;
-import org.reactivestreams.Publisher;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between znode data and bytes, text or typed values. */
 final class Values {
     private Values() {}
 
-    static byte[] encode(Codec codec, Object value) {
+    /** Returns null for a znode whose data is null. */
+    static byte @Nullable [] encode(Codec codec, Object value) {
         if (value instanceof byte[] bytes) {
             return bytes;
         }
         if (value instanceof CharSequence text) {
             return ZnodeData.text(text.toString());
         }
-        if (value == null || value instanceof Publisher) {
-            throw new IllegalArgumentException("a znode's value must be bytes, text or a plain object, not " + value);
+        if (value instanceof ByteBuffer buffer) {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.duplicate().get(bytes);
+            return bytes;
         }
+        if (value instanceof Optional<?> optional && optional.isPresent()) {
+            return encode(codec, optional.get());
+        }
+        if (value instanceof WithData result && hasData(result)) {
+            return result.data();
+        }
+        NonValues.reject(value);
         return new TypedCodec<>(codec, value.getClass()).write(value);
+    }
+
+    /** In events, listings and caches, null can also mean that the data was not requested. */
+    private static boolean hasData(WithData result) {
+        return result instanceof Znode
+                || result instanceof ServerReply.Data
+                || result.data() != null && NonValues.isApiType(result.getClass());
     }
 
     @SuppressWarnings("unchecked") // each cast follows a check of the type
@@ -29,7 +50,9 @@ final class Values {
         }
         T value;
         try {
-            value = codec.type().equals(byte[].class) ? (T) source.data() : codec.read(source.data());
+            value = codec.type().equals(byte[].class)
+                    ? (T) source.data()
+                    : new PlainValues<>(codec).read(source.data());
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException("the data " + invalid.getMessage(), invalid);
         }

@@ -15,7 +15,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.util.retry.Retry;
 
 /**
  * Reads and writes the znode at one path, with the guarantees of {@link FluxkeeperClient}. Every write takes bytes,
@@ -27,8 +26,6 @@ import reactor.util.retry.Retry;
  * }</pre>
  */
 public final class ZnodeHandle {
-    /** Maximum number of retries when {@link #put} races with other clients that create and delete the znode. */
-    private static final int RACES_MAX = 10;
 
     private static final int REVISIONS_DEFAULT = 100;
 
@@ -209,14 +206,18 @@ public final class ZnodeHandle {
                 .map(created -> new Znode(created.path(), created.stat(), data));
     }
 
-    /** Like {@link #create(byte[])}, with text or a typed value. */
+    /**
+     * Like {@link #create(byte[])}, with text or a typed value. Given a {@link CreateMode}, creates a znode of that mode
+     * without data.
+     */
     public Mono<Znode> create(Object value) {
-        return create(value, CreateMode.PERSISTENT);
+        // An overload for the mode would make create(null) ambiguous.
+        return value instanceof CreateMode mode ? create(null, mode) : create(value, CreateMode.PERSISTENT);
     }
 
     /** Like {@link #create(byte[], CreateMode)}, with text or a typed value. */
     public Mono<Znode> create(Object value, CreateMode mode) {
-        return encoded(value).flatMap(data -> create(data, mode));
+        return encoded(value).flatMap(spec -> create(spec.data(), mode));
     }
 
     /**
@@ -225,7 +226,6 @@ public final class ZnodeHandle {
      */
     public Mono<Znode> create(Object value, UnaryOperator<CreateSpec> options) {
         return encoded(value)
-                .map(CreateSpec.of(path.value())::data)
                 .map(options)
                 .flatMap(spec -> client.raw()
                         .create(spec)
@@ -234,8 +234,8 @@ public final class ZnodeHandle {
                                 : get()));
     }
 
-    private Mono<byte[]> encoded(Object value) {
-        return Mono.fromSupplier(() -> client.encode(value))
+    private Mono<CreateSpec> encoded(Object value) {
+        return Mono.fromSupplier(() -> CreateSpec.of(path.value()).data(Values.encode(client.codec(), value)))
                 .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments);
     }
 
@@ -256,28 +256,21 @@ public final class ZnodeHandle {
 
     /** Like {@link #set(byte[], int)}, with text or a typed value. */
     public Mono<Stat> set(Object value, int version) {
-        return encoded(value).flatMap(data -> set(data, version));
+        return encoded(value).flatMap(spec -> set(spec.data(), version));
     }
 
     /** Like {@link #put(byte[])}, with text or a typed value. */
     public Mono<Stat> put(Object value) {
-        return encoded(value).flatMap(this::put);
+        return encoded(value).flatMap(spec -> put(spec.data()));
     }
 
     /**
-     * Replaces the data, or creates the znode and its parents if the znode does not exist. Creating takes several
-     * requests, so a write that you issue in the meantime can overtake this one. If the order matters, wait for the
-     * result first.
+     * Replaces the data, or creates the znode and its parents if the znode does not exist. The put keeps its place
+     * among this client's writes and later reads. It is one transaction from semantics version 4 on, provided that the
+     * data has at most 256 KiB and the client may read the znode.
      */
     public Mono<Stat> put(byte @Nullable [] data) {
-        return set(data)
-                .onErrorResume(
-                        NoNodeException.class,
-                        missing -> MissingZnodes.withParents(
-                                client, path, create(data).map(Znode::stat)))
-                .retryWhen(Retry.max(RACES_MAX)
-                        .filter(NodeExistsException.class::isInstance)
-                        .onRetryExhaustedThrow((retries, last) -> last.failure()));
+        return client.raw().put(path, data);
     }
 
     /** Deletes the znode and emits whether it existed. Fails with {@link NotEmptyException} if it has children. */

@@ -8,6 +8,9 @@ interface CallHost extends WatchHost {
     /** Reports a successful response, which resets the reconnect backoff. */
     void progress();
 
+    /** Sends the reads that were waiting for earlier writes to be sent. */
+    void sendQueuedReads();
+
     /** The last connection failure; null if the client is connected or no attempt has failed yet. */
     @Nullable Throwable connectionFailure();
 

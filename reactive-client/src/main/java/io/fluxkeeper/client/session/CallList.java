@@ -29,6 +29,28 @@ final class CallList {
         last = operation;
     }
 
+    /** Inserts the call before the first call with a higher {@link ClientCall#order}. */
+    void insertInOrder(ClientCall<?> operation) {
+        ClientCall<?> behind = first;
+        while (behind != null && behind.order <= operation.order) {
+            behind = behind.next;
+        }
+        if (behind == null) {
+            addLast(operation);
+            return;
+        }
+        ClientCall<?> before = behind.previous;
+        operation.chain = this;
+        operation.previous = before;
+        operation.next = behind;
+        behind.previous = operation;
+        if (before == null) {
+            first = operation;
+        } else {
+            before.next = operation;
+        }
+    }
+
     /** Removes the call from the list that contains it, if any. */
     static void remove(ClientCall<?> operation) {
         CallList chain = operation.chain;

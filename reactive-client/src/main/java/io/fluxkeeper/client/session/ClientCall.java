@@ -28,6 +28,9 @@ abstract class ClientCall<R> extends SingleValueSubscription<R> implements Reply
     /** The sequence number of the last watch that was registered before this call; 0 for none. */
     long precedingWatch;
 
+    /** The call's place among the client's calls, from 1. */
+    long order;
+
     /**
      * The counter that includes this call among the pending calls; null once {@link #releaseSlot} has run. The
      * submitting thread sets this field before it hands the call to the event loop.
@@ -69,6 +72,11 @@ abstract class ClientCall<R> extends SingleValueSubscription<R> implements Reply
 
     /** Starts the call, on the event loop. */
     abstract void accepted();
+
+    /** Whether this call is a further step of a {@link WriteSequence} that has begun. */
+    boolean continuesSequence() {
+        return false;
+    }
 
     /** Called when the call's deadline has passed. */
     abstract void timedOut();

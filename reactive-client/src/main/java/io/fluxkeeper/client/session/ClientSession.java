@@ -26,6 +26,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.context.Context;
 
 /**
  * A client's session with the ensemble, from the first connection until it is closed or expires. A client built with
@@ -104,6 +107,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private Zxid seenOnConnection = Zxid.ZERO;
 
     private final Disposable.Composite closeTimers = Disposables.composite();
+    /** The {@link ClientCall#order} of the latest call. */
+    private long lastOrder;
+
     private @Nullable Opening opening;
     private boolean closing;
     private boolean terminated;
@@ -233,6 +239,35 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         };
         SimulatedHost host = loop.simulated();
         return observed(route, host == null ? call : host.recorded(route, () -> request.apply(ANY_STAMP), call));
+    }
+
+    /**
+     * Keeps later calls from overtaking a call that consists of several writes. Cold and thread-safe.
+     *
+     * @param path the absolute path of the znode that the call writes
+     * @param steps must subscribe to its first write immediately, and must not read: the read would wait for the steps
+     */
+    public <T> Mono<T> inOrder(ZnodePath path, Mono<T> steps) {
+        return inOrder(path, () -> false, steps);
+    }
+
+    /** Like {@link #inOrder(ZnodePath, Mono)}; see {@link WriteSequence#expectsOneWrite}. */
+    public <T> Mono<T> inOrder(ZnodePath path, BooleanSupplier expectsOneWrite, Mono<T> steps) {
+        // The steps have their own subscriber, so that a caller without demand cannot stall the client.
+        return Mono.create(sink -> {
+            WriteSequence sequence = new WriteSequence(path.value(), expectsOneWrite);
+            Disposable.Swap running = Disposables.swap();
+            sink.onCancel(running);
+            if (!running.isDisposed()) {
+                running.update(steps.singleOptional()
+                        .doFinally(end -> loop.execute(() -> writes.onSequenceEnded(sequence)))
+                        .subscribe(
+                                result -> sink.success(result.orElse(null)),
+                                sink::error,
+                                null,
+                                Context.of(sink.contextView()).put(WriteSequence.class, sequence)));
+            }
+        });
     }
 
     private <R> Mono<R> observed(Routes.Route<?, R> route, Mono<R> call) {
@@ -384,11 +419,12 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private void accept(ClientCall<?> operation) {
         if (operation.isCancelled()) {
             operation.releaseSlot();
-        } else if (closing || terminated) {
+        } else if (terminated || closing && !operation.continuesSequence()) {
             operation.releaseSlot();
             operation.fail(terminationError());
         } else {
             deadlines.set(operation);
+            operation.order = ++lastOrder;
             operation.precedingWatch = watches.lastNumber();
             try {
                 operation.accepted();
@@ -582,6 +618,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         abandonIfUnreachable(writes.isEmpty() ? options.connectTimeout() : timeout());
         WritePipeline.Write<ServerReply.SessionClosed> close =
                 writes.new Write<>(Routes.SESSION_CLOSE, null, ClientRequest.CloseSession::new, new Closing());
+        close.order = ++lastOrder;
         close.request(1);
         close.accepted();
     }
@@ -643,6 +680,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     private String name() {
         return session == null ? "a client without a session" : session.toString();
+    }
+
+    @Override
+    public void sendQueuedReads() {
+        reads.sendQueued();
     }
 
     @Override

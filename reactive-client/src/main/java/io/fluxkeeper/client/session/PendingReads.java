@@ -28,7 +28,7 @@ final class PendingReads {
 
     /** Reads that have been sent, in send order. */
     private final CallList inFlight = new CallList();
-    /** Reads that are waiting for a connection, or for earlier watches to be sent. */
+    /** Reads that are waiting for a connection, or for earlier watches or writes to be sent. */
     private final CallList waiting = new CallList();
     /** Reads that are waiting for a retry, for example because the peer was too busy. */
     private final CallList later = new CallList();
@@ -44,10 +44,14 @@ final class PendingReads {
 
     void sendQueued() {
         Read<?> read = (Read<?>) waiting.first();
-        while (read != null && host.link() != null && !host.waitsForWatches(read)) {
+        while (read != null && host.link() != null && !mustWait(read)) {
             send(read);
             read = (Read<?>) waiting.first();
         }
+    }
+
+    private boolean mustWait(Read<?> read) {
+        return host.waitsForWatches(read) || writes.delays(read);
     }
 
     void forEach(java.util.function.Consumer<ClientCall<?>> action) {
@@ -68,7 +72,7 @@ final class PendingReads {
     private void send(Read<?> read) {
         Link link = host.link();
         CallList.remove(read);
-        if (link == null || host.waitsForWatches(read)) {
+        if (link == null || mustWait(read)) {
             waiting.addLast(read);
         } else {
             inFlight.addLast(read);

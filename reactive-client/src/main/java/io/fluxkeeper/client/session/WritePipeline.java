@@ -62,6 +62,8 @@ final class WritePipeline {
     /** In-flight writes of a client without a session, which have no cxid. Bounded by {@code pendingWritesMax}. */
     private final CallList unnumbered = new CallList();
 
+    private final OpenSequences sequences = new OpenSequences();
+
     private int windowMax = 1;
     private long lastCxid;
 
@@ -192,22 +194,46 @@ final class WritePipeline {
         }
     }
 
+    /** Sends the calls that were waiting for the sequence. */
+    void onSequenceEnded(WriteSequence sequence) {
+        sequences.end(sequence);
+        sendQueued();
+    }
+
+    /**
+     * Whether the read must wait for an earlier write to be sent. A peer orders a read only after the writes that
+     * already have a cxid.
+     */
+    boolean delays(ClientCall<?> read) {
+        ClientCall<?> unsent = waiting.first();
+        return host.session() != null
+                && (sequences.delaysRead(read.order) || unsent != null && unsent.order < read.order);
+    }
+
     /** Assigns cxids to queued writes and sends them, as far as the window allows. */
     private void sendQueued() {
         Link link = host.link();
         if (link == null || resendFrom != NONE) {
             return;
         }
+        host.sendQueuedReads();
         Write<?> write = (Write<?>) waiting.first();
-        while (write != null && fitsInWindow(write) && !host.waitsForWatches(write)) {
+        while (write != null
+                && fitsInWindow(write)
+                && !host.waitsForWatches(write)
+                && !sequences.delaysWrite(write.sequence, write.request)) {
             CallList.remove(write);
             if (write.isCancelled()) {
                 // The write is still queued only because the event loop has not processed its cancellation yet.
                 write.releaseSlot();
             } else {
+                if (write.sequence != null) {
+                    sequences.sent(write.sequence, write.order);
+                }
                 assignCxid(write);
                 sendFirst(write, link);
             }
+            host.sendQueuedReads();
             write = (Write<?>) waiting.first();
         }
     }
@@ -351,6 +377,8 @@ final class WritePipeline {
         /** The session that this write is restricted to; null for any. */
         private final @Nullable SessionId boundSession;
 
+        private final @Nullable WriteSequence sequence;
+
         /** The sequence number in the session; 0 until assigned. */
         private long cxid;
 
@@ -379,12 +407,24 @@ final class WritePipeline {
             super(route, actual, host.isObserved());
             this.boundSession = boundSession;
             this.request = request;
+            this.sequence = actual.currentContext().getOrDefault(WriteSequence.class, null);
+        }
+
+        @Override
+        boolean continuesSequence() {
+            return sequence != null && sequence.isOpen();
         }
 
         @Override
         @SuppressWarnings("unchecked") // a stream's write is a multi
         void accepted() {
-            waiting.addLast(this);
+
+            if (sequence != null && sequence.isOpen()) {
+                order = sequence.order;
+                waiting.insertInOrder(this);
+            } else {
+                waiting.addLast(this);
+            }
             if (starts != null && !starts.accepted((Write<ServerReply.MultiDone>) this)) {
                 withdraw();
             } else if (boundSession == null || boundSession.equals(host.session())) {

@@ -10,6 +10,9 @@ import java.util.TreeMap;
 
 /** A copy of znode data, built from the events of an observation. */
 final class ObservedData {
+    /** Stands for null data, and is told from empty data by its identity. */
+    static final byte[] NO_DATA = {};
+
     private final SortedMap<ZnodePath, byte[]> znodes = new TreeMap<>();
     private boolean resyncing = true;
 
@@ -27,7 +30,7 @@ final class ObservedData {
             znodes.remove(changed.path());
         } else if (event instanceof TreeEvent.OfZnode znode) {
             byte[] data = znode.data();
-            znodes.put(znode.path(), data == null ? new byte[0] : data);
+            znodes.put(znode.path(), data == null ? NO_DATA : data);
         }
         return !resyncing && isLastOfItsTransaction(event);
     }

@@ -125,7 +125,8 @@ public final class Setting<T> {
             return null;
         }
         try {
-            T value = tree ? document.readTree(znodes) : document.read(znodes.get(path));
+            byte[] data = znodes.get(path);
+            T value = tree ? document.readTree(znodes) : document.read(data == ObservedData.NO_DATA ? null : data);
             return value.equals(last.getAndSet(value)) ? null : value;
         } catch (InvalidSettingException invalid) {
             last.set(null);
@@ -157,14 +158,8 @@ public final class Setting<T> {
 
     /** Replaces the value unconditionally, creating the znode and its parents if needed. */
     public Mono<Void> set(FluxkeeperClient client, T value) {
-        return Mono.defer(() -> {
-                    byte[] data = codec(client).write(value);
-                    return client.raw()
-                            .set(path.value(), data)
-                            .then()
-                            .onErrorResume(NoNodeException.class, missing -> create(client, data));
-                })
-                .retryWhen(retryOnConflict());
+        return Mono.defer(() -> client.at(path.value()).put(codec(client).write(value)))
+                .then();
     }
 
     /**

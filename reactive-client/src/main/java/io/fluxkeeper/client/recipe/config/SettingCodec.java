@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.config;
 
+import io.fluxkeeper.client.support.PlainValues;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Arrays;
@@ -12,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
 
     byte[] write(T value) {
-        return codec.write(value);
+        if (value == null) {
+            throw new IllegalArgumentException("the value of the setting " + path + " must not be null");
+        }
+        return new PlainValues<>(codec).write(value);
     }
 
     /** Encodes the changed value, preserving any stored JSON fields that {@code T} does not declare. */
@@ -43,7 +47,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
 
     /** @throws InvalidSettingException if the data does not match the type */
     T read(byte @Nullable [] data) {
-        return checked(() -> codec.read(data));
+        return checked(() -> new PlainValues<>(codec).read(data));
     }
 
     /**

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -51,6 +52,9 @@ final class SubtreeJson {
         JsonNode json = Json.parse(data);
         if (type.isTypeOrSubTypeOf(CharSequence.class)) {
             return quoted(json != null && json.isTextual() ? json.textValue() : text);
+        }
+        if (type.hasRawClass(byte[].class) && (json == null || !json.isTextual())) {
+            return quoted(Base64.getEncoder().encodeToString(data));
         }
         if (data.length == 0) {
             return "{}";

@@ -1,0 +1,86 @@
+package io.fluxkeeper.client.support;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fluxkeeper.core.znode.Json;
+import io.fluxkeeper.core.znode.ZnodeData;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes a typed value that other programs may store as plain text or bytes, as {@code put} and the command
+ * line do. Text and bytes in the codec's form, as earlier releases stored them in settings, stay readable.
+ */
+public record PlainValues<T>(TypedCodec<T> codec) {
+    /**
+     * Writes text and bytes as they are. Uses the codec if the plain form would read as another value, as text in
+     * double quotes would, or if the codec does not write JSON: such a codec may be encrypting.
+     */
+    public byte[] write(T value) {
+        byte[] encoded = codec.write(value);
+        byte[] plain =
+                value instanceof String text ? ZnodeData.text(text) : value instanceof byte[] bytes ? bytes : null;
+        return plain != null && isPlainType() && isJsonString(encoded) && Objects.deepEquals(read(plain), value)
+                ? plain
+                : encoded;
+    }
+
+    /** @throws IllegalArgumentException if the data does not match the type */
+    public @Nullable T read(byte @Nullable [] data) {
+        if (data == null) {
+            return codec.read(null);
+        }
+        if (isPlainType() && !isJsonString(data) && Json.parse(data) != null) {
+            return plain(data);
+        }
+        try {
+            return codec.read(data);
+        } catch (IllegalArgumentException invalid) {
+            T value = isPlainType() ? plain(data) : unquotedScalar(data);
+            if (value == null) {
+                throw invalid;
+            }
+            return value;
+        }
+    }
+
+    private boolean isPlainType() {
+        return List.<Type>of(String.class, byte[].class, ByteBuffer.class).contains(codec.type());
+    }
+
+    /** Returns null if the type is text and the data is not UTF-8. */
+    @SuppressWarnings("unchecked") // each cast follows a check of the type
+    private @Nullable T plain(byte[] data) {
+        if (!codec.type().equals(String.class)) {
+            return (T) (codec.type().equals(byte[].class) ? data : ByteBuffer.wrap(data));
+        }
+        String text = new String(data, StandardCharsets.UTF_8);
+        return Arrays.equals(ZnodeData.text(text), data) ? (T) text : null;
+    }
+
+    /** Reads text such as an enum's name or {@code PT5M}, which JSON would put in quotes; null if that fails. */
+    private @Nullable T unquotedScalar(byte[] data) {
+        String text = new String(data, StandardCharsets.UTF_8).strip();
+        if (text.isEmpty() || "{[\"".indexOf(text.charAt(0)) >= 0) {
+            return null;
+        }
+        try {
+            T value = codec.read(ZnodeData.json(text));
+            // A type that accepts any JSON, or an object with a constructor for text, would accept every mistake.
+            JsonNode json =
+                    value instanceof String || value instanceof Iterable ? null : Json.parse(codec.write(value));
+            return json != null && json.isValueNode() ? value : null;
+        } catch (IllegalArgumentException notAScalar) {
+            return null;
+        }
+    }
+
+    private static boolean isJsonString(byte[] data) {
+        JsonNode json = Json.parse(data);
+        return json != null && json.isTextual();
+    }
+}
