@@ -6,7 +6,10 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +40,22 @@ final class Assigner {
         this.roster = new Roster(directory, partitions);
     }
 
-    /** Reassigns partitions whenever a worker's znode changes. Never completes. */
+    /** Reassigns partitions whenever a worker's znode changes, and removes dead workers' grants. Never completes. */
     Flux<Void> lead() {
-        return client.observe(ObserveSpec.subtree(directory.value()).downTo(1).includingData())
+        GrantDirectory grants = new GrantDirectory(client, directory);
+        return RetryPolicy.observe(
+                        client, ObserveSpec.subtree(directory.value()).downTo(1).includingData())
                 .filter(roster::apply)
-                .onBackpressureLatest()
-                .concatMap(event -> assign(), 1);
+                .publish(events -> Flux.merge(
+                        events.onBackpressureLatest().concatMap(event -> assign(), 1),
+                        events.filter(Assigner::mayLeaveGrants)
+                                .onBackpressureLatest()
+                                .concatMap(event -> grants.sweep(), 1)));
+    }
+
+    private static boolean mayLeaveGrants(TreeEvent event) {
+        return event instanceof TreeEvent.Exact
+                || event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED;
     }
 
     /**

@@ -34,7 +34,8 @@ public final class Holding {
     }
 
     /**
-     * The fence for writes on this partition. The service rejects fenced writes once this worker's session has ended.
+     * The fence for writes on this partition. The service rejects fenced writes before the partition gets its next
+     * owner, and keeps rejecting them if the partition returns to this worker.
      */
     public Fence fence() {
         return fence;

@@ -21,6 +21,8 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.Sinks;
 
 /**
  * Runs one worker for as long as it is subscribed, across all sessions of its client. Compares the worker's assignment
@@ -51,6 +53,9 @@ final class PartitionWorkerRunner {
     /** The keys of {@link #holdings}, as a bit set. */
     private final BitSet inUse = new BitSet();
 
+    /** Completes when the worker has finished and removed its znodes. */
+    private final Sinks.Empty<Void> left = Sinks.empty();
+
     private @Nullable Registration registration;
     private @Nullable LeaseTimer currentLeaseTimer;
     private Disposable laterGain = Disposables.disposed();
@@ -79,6 +84,8 @@ final class PartitionWorkerRunner {
     }
 
     void start() {
+        Disposable closeStep = client.beforeClose(Mono.create(done -> executor.execute(() -> beforeClose(done))));
+        left.asMono().subscribe(null, null, closeStep::dispose);
         following.add(client.sessionEvents()
                 .subscribe(
                         event -> executor.execute(() -> onSessionEvent(event)),
@@ -90,6 +97,21 @@ final class PartitionWorkerRunner {
                         signal -> {},
                         failure -> executor.execute(() -> finish(failure)),
                         () -> executor.execute(this::drain)));
+    }
+
+    /** Removes persistent grants, which would outlive the session. */
+    private void beforeClose(MonoSink<Void> done) {
+        if (registration != null && registration.grants().arePersistent()) {
+            finish(null);
+            left.asMono().subscribe(null, null, done::success);
+        } else {
+            done.success();
+        }
+    }
+
+    /** Stops the worker and fails its stream. */
+    void fail(Throwable failure) {
+        executor.execute(() -> registrationFailed(failure));
     }
 
     private void onSessionEvent(SessionEvent event) {
@@ -173,7 +195,7 @@ final class PartitionWorkerRunner {
             return;
         }
         if (active != null && active.isGone()) {
-            active.stop();
+            deregister(active).subscribe();
             register(active.session());
             active = null;
         }
@@ -212,8 +234,12 @@ final class PartitionWorkerRunner {
             laterGain = leaseTimer.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
             return;
         }
+        ZnodePath grant = active.grants().take(partition);
+        if (grant == null) {
+            return; // reconcile() runs again when the grant is ready
+        }
         String description = "partition " + partition + " of " + directory.parent();
-        Fence fence = Fence.of(active.session(), description, active.since(), List.of(active.path()));
+        Fence fence = Fence.of(active.session(), description, active.since(), List.of(active.path(), grant));
         Holding holding = new Holding(
                 partition,
                 fence,
@@ -227,10 +253,6 @@ final class PartitionWorkerRunner {
     private void released(Holding holding) {
         if (holding.isLost() && holdings.get(holding.partition()) == holding) {
             forget(holding);
-            Registration active = registration;
-            if (!finished && leaseValid && active != null && active.assigned().get(holding.partition())) {
-                gain(holding.partition(), active);
-            }
             publishState();
         }
     }
@@ -239,6 +261,9 @@ final class PartitionWorkerRunner {
         holding.end();
         holdings.remove(holding.partition());
         inUse.clear(holding.partition());
+        if (registration != null) {
+            registration.grants().revoke(holding.partition());
+        }
     }
 
     private void publishState() {
@@ -246,7 +271,7 @@ final class PartitionWorkerRunner {
         if (active == null || finished) {
             return;
         }
-        active.publish((BitSet) inUse.clone(), draining ? 0 : worker.weight());
+        active.publish(inUse, draining ? 0 : worker.weight());
         if (draining && holdings.isEmpty() && active.isDrained()) {
             finish(null);
         }
@@ -283,11 +308,18 @@ final class PartitionWorkerRunner {
         following.dispose();
         clock.dispose();
         laterGain.dispose();
+        deregister(registration).subscribe(null, null, left::tryEmitEmpty);
+    }
+
+    /** Stops all work now. The result removes the registration's znodes once the work has ended. */
+    private Mono<Void> deregister(@Nullable Registration ended) {
         holdings.values().forEach(Holding::end);
-        if (registration != null) {
-            Flux.fromIterable(List.copyOf(holdings.values()))
-                    .concatMap(holding -> holding.scope().stopped())
-                    .subscribe(null, null, registration::leave);
+        if (ended == null) {
+            return Mono.empty();
         }
+        ended.stop();
+        return Flux.fromIterable(List.copyOf(holdings.values()))
+                .concatMap(holding -> holding.scope().stopped())
+                .then(ended.remove());
     }
 }

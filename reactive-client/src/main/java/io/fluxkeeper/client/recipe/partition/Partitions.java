@@ -2,9 +2,11 @@ package io.fluxkeeper.client.recipe.partition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.support.Children;
@@ -131,7 +133,7 @@ public final class Partitions {
                 .thenMany(Flux.create(sink -> {
                     PartitionWorkerRunner runner =
                             new PartitionWorkerRunner(client, workers, this::prepare, count, worker, sink);
-                    Disposable candidacy = candidacy(client, worker).subscribe();
+                    Disposable candidacy = candidacy(client, worker).subscribe(null, runner::fail);
                     sink.onDispose(candidacy);
                     sink.onCancel(runner::cancel);
                     runner.start();
@@ -139,8 +141,8 @@ public final class Partitions {
     }
 
     /**
-     * Enters this worker in the leader election; the elected worker assigns the partitions. After any failure, the
-     * worker rejoins the election, for as long as the worker runs.
+     * Enters this worker in the leader election; the elected worker assigns the partitions. After a failure that is not
+     * permanent, the worker rejoins the election.
      */
     private Flux<Void> candidacy(FluxkeeperClient client, Worker worker) {
         return Election.of(path.child("leader").value())
@@ -153,8 +155,14 @@ public final class Partitions {
                                 "a partition worker for {} is rejoining its leader election after an error: {}",
                                 path,
                                 String.valueOf(again.failure())))
-                        .filter(failure -> !(failure instanceof ClientClosedException)))
+                        .filter(failure -> !isPermanent(failure)))
                 .onErrorComplete(ClientClosedException.class);
+    }
+
+    private static boolean isPermanent(Throwable failure) {
+        return failure instanceof ClientClosedException
+                || failure instanceof BadRequestException
+                || failure instanceof RefusedException && !RetryPolicy.isTransient(failure);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
@@ -18,6 +19,8 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -27,6 +30,7 @@ import reactor.core.publisher.Mono;
  * released. Accessed serially, through {@link SerialExecutor}.
  */
 final class Registration {
+    private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final BitSet NONE = new BitSet();
 
@@ -44,6 +48,8 @@ final class Registration {
      */
     private final ZnodePath path;
 
+    private final GrantDirectory grantDirectory;
+    private final Grants grants;
     private final Disposable.Composite following = Disposables.composite();
 
     /** The content of the worker's znode; null before the first read and after the znode is gone. */
@@ -61,13 +67,13 @@ final class Registration {
     /** The zxid at which {@link #entry} was written. */
     private Zxid since = Zxid.ZERO;
 
-    /** Partitions with work still running, which must not be reported as released. */
+    /** Partitions with running work or a valid fence, which must not be reported as released. */
     private BitSet inUse = NONE;
 
     private int weight;
     private boolean writing;
 
-    /** Whether the znode was deleted or corrupted while the session is still alive. */
+    /** Whether the znode or its grants were deleted or corrupted while the session is still alive. */
     private boolean gone;
 
     Registration(
@@ -89,10 +95,22 @@ final class Registration {
         this.onFailure = onFailure;
         this.path = directory.child(
                 "worker-" + Long.toHexString(RandomSource.current().nextLong()));
+        this.grantDirectory = new GrantDirectory(session, directory);
+        this.grants = new Grants(grantDirectory, path, partitions, executor, onChange, onFailure);
     }
 
     /** Creates the znode and observes it. */
     void start() {
+        grants.monitor(() -> {
+            gone = true;
+            onChange.run();
+        });
+        if (grants.arePersistent()) {
+            // An assigner of an earlier release does not remove the grants of this worker's predecessors.
+            following.add(grantDirectory
+                    .sweep()
+                    .subscribe(null, failure -> executor.execute(() -> onFailure.accept(failure))));
+        }
         byte[] data = new WorkerAssignment(worker.name(), weight, NONE, NONE).data();
         following.add(session.raw()
                 .create(path.value(), data, CreateMode.EPHEMERAL)
@@ -160,6 +178,10 @@ final class Registration {
         return path;
     }
 
+    Grants grants() {
+        return grants;
+    }
+
     boolean isGone() {
         return gone;
     }
@@ -176,7 +198,11 @@ final class Registration {
      * @param weight 0 to drain the worker
      */
     void publish(BitSet inUse, int weight) {
-        this.inUse = inUse;
+        BitSet waiting = (BitSet) assigned().clone();
+        waiting.andNot(inUse);
+        grants.update(waiting.cardinality());
+        this.inUse = (BitSet) inUse.clone();
+        this.inUse.or(grants.revoking());
         this.weight = weight;
         write();
     }
@@ -195,14 +221,20 @@ final class Registration {
         writing = true;
         following.add(session.raw()
                 .set(path.value(), wanted.data(), version)
-                .subscribe(
-                        done -> executor.execute(() -> written(wanted, done.stat())),
-                        failure -> following.add(Mono.delay(RETRY)
-                                .subscribe(later -> executor.execute(() -> {
-                                    // Retry: the write timed out or conflicted with the leader's write.
-                                    writing = false;
-                                    write();
-                                })))));
+                .subscribe(done -> executor.execute(() -> written(wanted, done.stat())), this::writeFailed));
+    }
+
+    /** Retries a write that timed out or conflicted with the leader's write. */
+    private void writeFailed(Throwable failure) {
+        if (!RetryPolicy.isTransient(failure)) {
+            executor.execute(() -> onFailure.accept(failure));
+            return;
+        }
+        following.add(Mono.delay(RETRY)
+                .subscribe(later -> executor.execute(() -> {
+                    writing = false;
+                    write();
+                })));
     }
 
     private void written(WorkerAssignment wanted, Stat stat) {
@@ -216,19 +248,24 @@ final class Registration {
     /** Stops observing the znode. */
     void stop() {
         following.dispose();
+        grants.stop();
     }
 
     /**
-     * Deletes the worker's znode after this client's earlier writes. If the delete fails, the ephemeral znode
-     * disappears when the session ends.
+     * Deletes the worker's znode after this client's earlier writes, and then its grants. Call {@link #stop} first. If
+     * the delete fails, the ephemeral znode disappears when the session ends.
      */
-    void leave() {
-        stop();
-        session.raw()
+    Mono<Void> remove() {
+        return session.raw()
                 .delete(path.value())
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .retryWhen(RetryPolicy.of("removing the worker " + path))
-                .subscribe(null, ignored -> {});
+                .then(grantDirectory.sweep())
+                .doOnError(
+                        RefusedException.class,
+                        refused ->
+                                LOG.warn("the znodes of worker {} cannot be removed: {}", path, refused.getMessage()))
+                .onErrorComplete();
     }
 }
