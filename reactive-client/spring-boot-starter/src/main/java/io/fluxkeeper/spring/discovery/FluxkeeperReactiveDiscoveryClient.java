@@ -89,6 +89,7 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
     Flux<Object> changes() {
         Flux<TreeEvent> registrations = RetryPolicy.observe(
                         client, ObserveSpec.subtree(properties.path()).downTo(2))
+                .retryWhen(RetryPolicy.untilPermitted("the list of services"))
                 .filter(event -> event.position() != null);
         return Flux.merge(cacheUpdates.asFlux(), registrations);
     }

@@ -1,7 +1,9 @@
 package io.fluxkeeper.client.recipe.barrier;
 
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Membership;
@@ -46,16 +48,22 @@ public final class Barrier {
             String name = Long.toHexString(RandomSource.current().nextLong());
             return Flux.usingWhen(
                             Group.of(waiting).join(client, name, null),
-                            here -> Mono.firstWithSignal(isOpen(client), open(client, waiting)),
+                            here -> Mono.firstWithSignal(isOpen(client), open(client, waiting), failureOf(here)),
                             Membership::leave)
                     .then();
         });
+    }
+
+    /** Fails if the party cannot register again. The other waits report the end of the client. */
+    private static Mono<Void> failureOf(Membership party) {
+        return party.over().onErrorComplete(SessionExpiredException.class).then(Mono.never());
     }
 
     private Mono<Void> isOpen(FluxkeeperClient client) {
         return RetryPolicy.observe(client, ObserveSpec.znode(path.child("open").value()))
                 .ofType(TreeEvent.OfZnode.class)
                 .next()
+                .switchIfEmpty(Mono.error(ClientClosedException::new))
                 .then();
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.barrier;
 
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.config.Counter;
 import reactor.core.publisher.Mono;
@@ -36,6 +37,10 @@ public final class Latch {
 
     /** Completes when the latch is open. */
     public Mono<Void> opened(FluxkeeperClient client) {
-        return counted.values(client).filter(now -> now >= count).next().then();
+        return counted.values(client)
+                .filter(now -> now >= count)
+                .next()
+                .switchIfEmpty(Mono.error(ClientClosedException::new))
+                .then();
     }
 }

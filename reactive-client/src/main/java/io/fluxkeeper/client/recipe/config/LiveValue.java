@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.config;
 
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -13,23 +14,35 @@ import reactor.core.publisher.Sinks;
 public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveValue.class);
 
-    private final Sinks.One<LiveValue<T>> ready = Sinks.one();
+    /** Replaced when the setting becomes readable after {@link #ready} has failed. */
+    private volatile Sinks.One<LiveValue<T>> ready = Sinks.one();
+
+    private volatile boolean unreadable;
     private final Disposable following;
     private volatile T value;
 
     /** @param values the updates; an empty {@code Optional} leaves the current value unchanged */
     LiveValue(T initial, Flux<Optional<T>> values) {
         this.value = initial;
-        this.following = values.subscribe(
-                next -> {
-                    value = next.orElse(value);
-                    ready.tryEmitValue(this);
-                },
-                failed -> {
-                    LOG.warn("stopped watching a setting after an error; the last value stays in effect", failed);
-                    ready.tryEmitError(failed);
-                },
-                ready::tryEmitEmpty);
+        this.following = values.doOnError(this::onFailure)
+                .retryWhen(RetryPolicy.untilPermitted("a live setting"))
+                .subscribe(
+                        next -> {
+                            value = next.orElse(value);
+                            if (unreadable) {
+                                unreadable = false;
+                                ready = Sinks.one();
+                            }
+                            ready.tryEmitValue(this);
+                        },
+                        failed -> LOG.warn(
+                                "stopped watching a setting after an error; the last value stays in effect", failed),
+                        () -> ready.tryEmitEmpty());
+    }
+
+    private void onFailure(Throwable failure) {
+        unreadable = true;
+        ready.tryEmitError(failure);
     }
 
     /**
@@ -38,7 +51,7 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
      * object is closed first.
      */
     public Mono<LiveValue<T>> ready() {
-        return ready.asMono();
+        return Mono.defer(() -> ready.asMono());
     }
 
     /** Returns the latest value without blocking. */

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
@@ -16,6 +17,7 @@ import io.fluxkeeper.client.recipe.support.WriteBarrier;
 import io.fluxkeeper.client.support.Closing;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -111,7 +113,8 @@ public final class Membership implements AutoCloseable {
 
     /**
      * Leaves the group, and completes when the member is no longer visible. Idempotent; cancelling the returned
-     * {@code Mono} does not abort the removal.
+     * {@code Mono} does not abort the removal. Fails if the client may not delete the member, which then stays until
+     * the session ends.
      */
     public Mono<Void> leave() {
         return Mono.defer(() -> {
@@ -145,7 +148,10 @@ public final class Membership implements AutoCloseable {
 
     private void failed(Throwable why) {
         owningSession = null;
-        joined.tryEmitError(why);
+        if (joined.tryEmitError(why).isFailure()
+                && !(why instanceof SessionExpiredException || why instanceof ClientClosedException)) {
+            LOG.warn("group member {} cannot be registered again: {}", path, why.getMessage());
+        }
         over.tryEmitError(why);
     }
 
@@ -219,6 +225,13 @@ public final class Membership implements AutoCloseable {
                     if (stat == null) {
                         return Mono.empty();
                     }
+                    if (stat.ephemeralOwner().equals(SessionId.NONE)) {
+                        return Mono.error(new BadRequestException(
+                                ErrorCode.BAD_ARGUMENTS,
+                                "the member name " + path
+                                        + " is taken by a persistent znode; delete it or use another name",
+                                null));
+                    }
                     return stat.ephemeralOwner().equals(id)
                             ? sessionClient
                                     .raw()
@@ -263,6 +276,9 @@ public final class Membership implements AutoCloseable {
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .retryWhen(RetryPolicy.of("removing the member " + path))
-                .onErrorComplete();
+
+                // The znode ends with its session.
+                .onErrorComplete(
+                        ended -> ended instanceof SessionExpiredException || ended instanceof ClientClosedException);
     }
 }

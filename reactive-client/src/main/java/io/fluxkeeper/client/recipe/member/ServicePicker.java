@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +13,17 @@ import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Signal;
 import reactor.core.publisher.Sinks;
 
 /** A client-side load balancer over the instances of a service, which it tracks until it is disposed. Thread-safe. */
 public final class ServicePicker implements Disposable {
     private final Choice choice;
-    private final Sinks.Many<List<ServiceInstance>> instances =
+
+    /** The latest instances, or the error that prevents reading them. */
+    private final Sinks.Many<Signal<List<ServiceInstance>>> instances =
             Sinks.many().replay().latest();
+
     private final Disposable following;
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -27,16 +32,20 @@ public final class ServicePicker implements Disposable {
 
     ServicePicker(Choice choice, Flux<List<ServiceInstance>> source) {
         this.choice = choice;
-        this.following = source.subscribe(instances::tryEmitNext, instances::tryEmitError, instances::tryEmitComplete);
+        this.following = source.map(Signal::next)
+                .doOnError(failure -> instances.tryEmitNext(Signal.error(failure)))
+                .retryWhen(RetryPolicy.untilPermitted("a service picker"))
+                .subscribe(instances::tryEmitNext, instances::tryEmitError, instances::tryEmitComplete);
     }
 
     /**
      * Picks an instance. If no instance is available, waits indefinitely, so the caller should apply a {@code timeout}.
-     * Completes empty once this picker is disposed.
+     * Completes empty once this picker is disposed. Fails while the client may not read the service.
      */
     public Mono<ServiceInstance> pick() {
         return instances
                 .asFlux()
+                .<List<ServiceInstance>>dematerialize()
                 .map(present ->
                         present.stream().filter(ServiceInstance::enabled).toList())
                 .filter(available -> !available.isEmpty())

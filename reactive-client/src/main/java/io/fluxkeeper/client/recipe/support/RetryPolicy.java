@@ -8,6 +8,7 @@ import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import java.time.Duration;
@@ -23,8 +24,8 @@ import reactor.util.retry.RetryBackoffSpec;
 
 /**
  * The retry policy of the recipes. Recipes survive an outage of any length, a deleted path, a restore from backup and a
- * full tree, and recreate their znodes as soon as possible. A recipe ends only on a caller's error or when the client
- * terminates.
+ * full tree, and recreate their znodes as soon as possible. A recipe ends only on a caller's error, on a missing
+ * permission, or when the client terminates.
  */
 public final class RetryPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(RetryPolicy.class);
@@ -47,7 +48,8 @@ public final class RetryPolicy {
         return failure instanceof RetryableException
                 || failure instanceof OutcomeUnknownException
                 || failure instanceof RefusedException refused
-                        // retrying cannot fix an ephemeral parent
+                        && !ErrorResponses.isDenied(refused)
+                        && refused.code() != ErrorCode.INVALID_ACL
                         && refused.code() != ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
     }
 
@@ -99,8 +101,29 @@ public final class RetryPolicy {
         });
     }
 
-    /** Like {@link FluxkeeperClient#observe(ObserveSpec)}, but restarts with a reset after a transient failure. */
+    /**
+     * Like {@link FluxkeeperClient#observe(ObserveSpec)}, but restarts with a reset after a transient failure, and fails
+     * with {@code NO_AUTH} if the client may not read the observed znode.
+     */
     public static Flux<TreeEvent> observe(FluxkeeperClient client, ObserveSpec spec) {
-        return client.observe(spec).retryWhen(of("an observation of " + spec.path()));
+        return Flux.defer(() -> new ReadableObservation(client, spec).events())
+                .retryWhen(of("an observation of " + spec.path()));
+    }
+
+    /**
+     * Retries until a missing permission is granted, with a warning. For background subscriptions that the application
+     * cannot restart.
+     */
+    public static Retry untilPermitted(Object what) {
+        return RandomSource.backoff(Long.MAX_VALUE, PAUSE_MAX)
+                .maxBackoff(ReadableObservation.CHECK_INTERVAL)
+                .transientErrors(true)
+                .filter(ErrorResponses::isDenied)
+                .doBeforeRetry(again -> {
+                    if (again.totalRetriesInARow() == 0) {
+                        LOG.warn(
+                                "{} is not updated until access is granted: {}", what, String.valueOf(again.failure()));
+                    }
+                });
     }
 }

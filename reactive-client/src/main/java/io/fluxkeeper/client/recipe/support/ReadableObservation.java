@@ -1,0 +1,69 @@
+package io.fluxkeeper.client.recipe.support;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.core.protocol.EventType;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * One subscription to an observation that fails if the observed znode is unreadable. The service shows an unreadable
+ * znode as missing, so only a read can tell the two apart.
+ */
+final class ReadableObservation {
+    /** How often a missing znode is read, because the creation of an unreadable znode causes no event. */
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+
+    private final FluxkeeperClient client;
+    private final ObserveSpec spec;
+    private volatile boolean visible;
+    private volatile @Nullable Throwable denial;
+
+    ReadableObservation(FluxkeeperClient client, ObserveSpec spec) {
+        this.client = client;
+        this.spec = spec;
+    }
+
+    Flux<TreeEvent> events() {
+        // takeUntilOther would forward an error without cancelling the observation.
+        Flux<Void> denied = Mono.delay(CHECK_INTERVAL)
+                .flatMap(due -> check())
+                .repeat()
+                .doOnError(failure -> denial = failure)
+                .onErrorComplete();
+        return client.observe(spec)
+                .concatMap(this::checked)
+                .takeUntilOther(denied)
+                .concatWith(Mono.defer(() -> Mono.justOrEmpty(denial).flatMap(Mono::error)));
+    }
+
+    private Publisher<TreeEvent> checked(TreeEvent event) {
+        if (event instanceof TreeEvent.Reset) {
+            visible = false;
+        } else if (event instanceof TreeEvent.Exact && !visible) {
+            return check().thenReturn(event);
+        } else if (event instanceof TreeEvent.OfZnode znode && znode.path().equals(spec.path())) {
+            visible = !(event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED);
+            if (!visible) {
+                // A deletion may end an ownership, so it must not wait for the read.
+                return Mono.just(event).concatWith(check().then(Mono.empty()));
+            }
+        }
+        return Mono.just(event);
+    }
+
+    /** Fails only for a missing permission. The observation itself handles outages and the end of the client. */
+    private Mono<Void> check() {
+        return visible
+                ? Mono.empty()
+                : client.raw()
+                        .exists(spec.path().value())
+                        .then()
+                        .onErrorComplete(failure -> !ErrorResponses.isDenied(failure));
+    }
+}
