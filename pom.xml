@@ -94,6 +94,8 @@
     <!-- The sources whose public types are API, and appear in the Javadoc. Other public types may change in any
          release. -->
     <javadoc.api>**/*.java</javadoc.api>
+    <!-- The name of a library on the module path. Samples have none. -->
+    <module.name />
     <!-- When the classes named *Test run. A module whose tests all use sockets sets "integration-test". -->
     <test.phase>test</test.phase>
     <!-- Extra JVM arguments that a module can set for its unit tests. -->
@@ -458,6 +460,18 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <configuration>
+                <archive>
+                  <manifestEntries>
+                    <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+                  </manifestEntries>
+                </archive>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

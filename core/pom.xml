@@ -13,6 +13,7 @@
   <description>The tree, its storage and its replication, without any networking</description>
 
   <properties>
+    <module.name>io.fluxkeeper.core</module.name>
     <javadoc.api>**/Algorithm.java,**/Membership.java,**/Role.java</javadoc.api>
     <test.forks>2</test.forks>
     <!-- The unit tests finish before the optimizing compiler pays off, but the simulation needs it. -->

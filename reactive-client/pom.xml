@@ -13,6 +13,7 @@
   <description>The reactive client and its recipes</description>
 
   <properties>
+    <module.name>io.fluxkeeper.client</module.name>
     <javadoc.api>**/client/*.java,**/recipe/*.java,**/barrier/*.java,**/config/*.java,**/leader/*.java,**/lock/*.java,**/member/*.java,**/partition/*.java,**/queue/*.java,**/task/*.java</javadoc.api>
     <!-- Unit tests here run without the C2 compiler, which would cost a third more CPU time than it saves. Only
          simulations and password hashing benefit from it. -->

@@ -13,6 +13,7 @@
   <description>The server, which speaks RSocket</description>
 
   <properties>
+    <module.name>io.fluxkeeper.server</module.name>
     <javadoc.api>**/server/*.java,**/config/*.java,**/testing/**/*.java</javadoc.api>
     <shade.jarName>fluxkeeper-server.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.server.Main</shade.mainClass>

@@ -14,6 +14,7 @@
   <description>The command line client</description>
 
   <properties>
+    <module.name>io.fluxkeeper.client.cli</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Earlier releases built the jar at this path, and scripts rely on it. -->
     <shade.jarName>../../target/fluxkeeper-cli.jar</shade.jarName>

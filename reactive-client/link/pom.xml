@@ -14,6 +14,7 @@
   <description>The transport that clients and peers share: name resolution, dialling, keepalive and TLS</description>
 
   <properties>
+    <module.name>io.fluxkeeper.link</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>

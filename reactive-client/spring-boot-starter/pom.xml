@@ -14,6 +14,7 @@
   <description>Configuration, leadership, discovery, health and metrics for Spring Boot 3.5 and 4</description>
 
   <properties>
+    <module.name>io.fluxkeeper.spring</module.name>
     <!-- The starter is compiled against Spring Boot 3. An application's dependency management overrides these
          versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
