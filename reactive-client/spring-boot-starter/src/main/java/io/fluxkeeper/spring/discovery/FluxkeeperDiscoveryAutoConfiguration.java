@@ -54,8 +54,11 @@ public final class FluxkeeperDiscoveryAutoConfiguration {
 
     @Bean
     FluxkeeperServiceRegistry fluxkeeperServiceRegistry(
-            FluxkeeperClient client, DiscoveryProperties properties, FluxkeeperProperties service) {
-        return new FluxkeeperServiceRegistry(client, properties, service.shutdownTimeout());
+            FluxkeeperClient client,
+            DiscoveryProperties properties,
+            FluxkeeperProperties service,
+            ApplicationContext context) {
+        return new FluxkeeperServiceRegistry(client, properties, service.shutdownTimeout(), context);
     }
 
     @Bean

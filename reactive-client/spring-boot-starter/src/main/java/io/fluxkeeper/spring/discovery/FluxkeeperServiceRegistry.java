@@ -13,6 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,8 +32,15 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
     private final DiscoveryProperties properties;
     private final Duration shutdownTimeout;
     private final Map<ZnodePath, Entry> entries = new ConcurrentHashMap<>();
+    private final ApplicationContext context;
+    private volatile boolean closing;
 
-    FluxkeeperServiceRegistry(FluxkeeperClient client, DiscoveryProperties properties, Duration shutdownTimeout) {
+    FluxkeeperServiceRegistry(
+            FluxkeeperClient client,
+            DiscoveryProperties properties,
+            Duration shutdownTimeout,
+            ApplicationContext context) {
+        this.context = context;
         this.client = client;
         this.properties = properties;
         this.shutdownTimeout = shutdownTimeout;
@@ -55,6 +65,15 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         Flux.fromIterable(entries.keySet()).flatMap(this::remove).blockLast();
     }
 
+    /** Deregisters all instances before the web server starts to refuse requests, long before beans are destroyed. */
+    @EventListener
+    void onClosing(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            closing = true;
+            close();
+        }
+    }
+
     private Mono<Void> remove(ZnodePath path) {
         return Mono.justOrEmpty(entries.remove(path))
                 .flatMap(Entry::leave)
@@ -66,17 +85,18 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
     }
 
     /**
-     * Publishes a new status for a registered instance.
+     * Publishes a new status for a registered instance. Does nothing once shutdown has deregistered the instance.
      *
      * @param status any status other than {@code UP}, such as {@code OUT_OF_SERVICE}, hides the instance from discovery
      */
     @Override
     public void setStatus(Registration registration, String status) {
         Entry entry = entries.get(pathOf(registration));
-        if (entry == null) {
+        if (entry != null) {
+            properties.inTime(entry.change(status)).block();
+        } else if (!closing) {
             throw new IllegalStateException("Service instance " + pathOf(registration) + " is not registered");
         }
-        properties.inTime(entry.change(status)).block();
     }
 
     /** Returns the status as a string; {@code UNKNOWN} if the instance was not registered through this registry. */

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * This instance's candidacy in one election. A leadership term always begins on the client's event loop. The term can
@@ -76,13 +77,28 @@ final class Candidacy {
                         joined && !leaderTask.isOver() && !client.leaseLeft().isZero());
     }
 
+    /** Leaves the election in the background after {@link LeaderTask#awaitIdle}, or at once if not the leader. */
+    void leaveWhenIdle(long blockingDeadline, long monoDeadline) {
+        currentTask()
+                .ifPresentOrElse(
+                        task -> Schedulers.boundedElastic().schedule(() -> {
+                            task.awaitIdle(blockingDeadline, monoDeadline);
+                            leave();
+                        }),
+                        this::leave);
+    }
+
+    private void leave() {
+        joined = false;
+        candidacy.dispose();
+    }
+
     /**
      * Interrupts any running {@link LeaderOnly} methods, and leaves the election once they have returned. The returned
      * {@code Mono} completes when the methods have returned or the timeout has passed.
      */
     Mono<Void> withdraw(Duration timeout) {
-        joined = false;
-        candidacy.dispose();
+        leave();
         return Mono.justOrEmpty(latest)
                 .doOnNext(LeaderTask::end)
                 .flatMap(LeaderTask::returned)

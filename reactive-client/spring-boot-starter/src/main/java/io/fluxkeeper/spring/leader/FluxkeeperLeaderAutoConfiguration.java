@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
@@ -32,7 +33,11 @@ public final class FluxkeeperLeaderAutoConfiguration {
             ApplicationContext context) {
         String name = context.getEnvironment().getProperty("spring.application.name");
         String path = leader.path() == null && name != null ? "/leaders/" + name : leader.path();
-        return new Leadership(client, path, service.shutdownTimeout(), gracePeriod(context.getEnvironment()), context);
+        Duration phaseTimeout = Binder.get(context.getEnvironment())
+                .bindOrCreate("spring.lifecycle", LifecycleProperties.class)
+                .getTimeoutPerShutdownPhase();
+        return new Leadership(
+                client, path, service.shutdownTimeout(), gracePeriod(context.getEnvironment()), phaseTimeout, context);
     }
 
     /**

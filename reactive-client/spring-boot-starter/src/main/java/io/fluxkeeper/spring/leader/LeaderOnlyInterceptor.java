@@ -39,11 +39,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         // Check leadership on every subscription rather than on this call. Spring's scheduler calls a reactive method
         // only once, and then subscribes to the returned publisher again for each scheduled run.
         Flux<Object> work = Flux.defer(() -> proceed((ProxyMethodInvocation) call));
-        Flux<Object> guarded = Flux.defer(() -> leaderTasks
-                .apply(method)
-                .map(leaderTask -> leaderTask.guard(work))
-                .orElseGet(Flux::empty));
-        return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
+        Mono<LeaderTask> leading = Mono.defer(() -> Mono.justOrEmpty(leaderTasks.apply(method)));
+        return method.getReturnType() == Mono.class
+                ? leading.flatMap(task -> task.guardSingle(work))
+                : leading.flatMapMany(task -> task.guard(work));
     }
 
     private static Flux<Object> proceed(ProxyMethodInvocation call) {

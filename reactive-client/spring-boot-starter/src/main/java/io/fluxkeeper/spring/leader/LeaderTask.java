@@ -32,6 +32,9 @@ final class LeaderTask {
      */
     private final List<Thread> working = new ArrayList<>();
 
+    /** The number of running {@link LeaderOnly} methods that return a {@code Mono}. Guarded by this. */
+    private int monos;
+
     private volatile boolean termEnded;
 
     LeaderTask(Term term, WorkScope scope) {
@@ -88,12 +91,19 @@ final class LeaderTask {
     }
 
     /**
-     * Waits until no blocking work is running or the deadline passes. The deadline is a {@link System#nanoTime} value.
+     * Waits until no blocking method and no {@code Mono} is running, each at most until its deadline, a
+     * {@link System#nanoTime} value. Does not wait for a {@code Flux}, which may be endless.
      */
-    synchronized void awaitIdle(long deadline) {
+    synchronized void awaitIdle(long blockingDeadline, long monoDeadline) {
         try {
-            while (!working.isEmpty() && deadline - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            while (true) {
+                long now = System.nanoTime();
+                long left =
+                        Math.max(working.isEmpty() ? 0 : blockingDeadline - now, monos == 0 ? 0 : monoDeadline - now);
+                if (left <= 0) {
+                    return;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -114,6 +124,16 @@ final class LeaderTask {
                         : Mono.error(new CancellationException(
                                 "@LeaderOnly method cancelled: this instance lost leadership (" + term.fence()
                                         + ")"))));
+    }
+
+    /** As {@link #guard}, for work that is expected to finish, so that {@link #awaitIdle} waits for it. */
+    <T> Mono<T> guardSingle(Flux<T> work) {
+        return guard(work).singleOrEmpty().doFirst(() -> countMonos(1)).doFinally(end -> countMonos(-1));
+    }
+
+    private synchronized void countMonos(int change) {
+        monos += change;
+        notifyAll();
     }
 
     void end() {

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.util.Assert;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
@@ -33,27 +35,32 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final @Nullable String path;
     private final Duration shutdownTimeout;
     private final Duration gracePeriod;
-    private final ApplicationEventPublisher events;
+    private final Duration phaseTimeout;
+    private final ApplicationContext context;
     private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
     private final Map<String, Candidacy> candidacies = new ConcurrentSkipListMap<>();
     private final Sinks.Many<String> names = Sinks.many().replay().all();
     private volatile boolean running;
+    private boolean closing;
 
     /**
      * @param path the parent znode of the elections; null if neither a path nor an application name is configured
      * @param gracePeriod how long running methods may continue at shutdown before they are interrupted
+     * @param phaseTimeout how long Spring waits for its executors' tasks, before the grace period begins
      */
     Leadership(
             FluxkeeperClient client,
             @Nullable String path,
             Duration shutdownTimeout,
             Duration gracePeriod,
-            ApplicationEventPublisher events) {
+            Duration phaseTimeout,
+            ApplicationContext context) {
         this.client = client;
         this.path = path;
         this.shutdownTimeout = shutdownTimeout;
         this.gracePeriod = gracePeriod;
-        this.events = events;
+        this.phaseTimeout = phaseTimeout;
+        this.context = context;
     }
 
     /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance is already a candidate. */
@@ -62,7 +69,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
             Candidacy added = new Candidacy(client, pathOf(election), leading -> announce(election, leading));
             candidacies.put(election, added);
             names.tryEmitNext(election);
-            if (running) {
+            if (running && !closing) {
                 added.join();
             }
         }
@@ -91,7 +98,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
                 "This instance {} the election \"{}\"",
                 leading ? "is now the leader in" : "is no longer the leader in",
                 election);
-        announcer.schedule(() -> events.publishEvent(new LeadershipChangedEvent(election, leading)));
+        announcer.schedule(() -> context.publishEvent(new LeadershipChangedEvent(election, leading)));
     }
 
     /** Whether this instance is the leader of the default election. */
@@ -129,13 +136,33 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         candidacies.values().forEach(Candidacy::join);
     }
 
+    /**
+     * Hands each election over as soon as its running methods have finished. Spring stops scheduling at this event, but
+     * calls {@link #stop} only after slow phases such as the web server's graceful shutdown. Unlike an
+     * {@code ApplicationListener}, this method runs after the application's listeners, which therefore still lead.
+     */
+    @EventListener
+    synchronized void onClosing(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            closing = true;
+            long now = System.nanoTime();
+            long blockingDeadline = now + phaseTimeout.plus(gracePeriod).toNanos();
+            candidacies
+                    .values()
+                    .forEach(election -> election.leaveWhenIdle(blockingDeadline, now + shutdownTimeout.toNanos()));
+        }
+    }
+
     @Override
     public void stop() {
         synchronized (this) {
             running = false;
         }
-        long deadline = System.nanoTime() + gracePeriod.toNanos();
-        candidacies.values().forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline)));
+        long now = System.nanoTime();
+        long deadline = now + gracePeriod.toNanos();
+        candidacies
+                .values()
+                .forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline, now)));
         Flux.fromIterable(candidacies.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))
                 .blockLast();
