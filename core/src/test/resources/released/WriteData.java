@@ -7,7 +7,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -18,7 +18,7 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.MvStateStores;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -391,7 +391,7 @@ final class WriteData {
         List<String> lines = new ArrayList<>();
         try (PeerRecovery.Recovered recovered = PeerRecovery.start(files, new MvStateStores(files, self), options)) {
             StateMachine state = recovered.state();
-            state.tree().values().comeFrom((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
+            state.tree().values().setSource((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
             lines.add("membership " + recovered.log().membership());
             lines.add("ensemble " + Long.toHexString(recovered.log().ensembleId()));
             lines.add("journal " + recovered.log().base() + " to " + recovered.log().last());
@@ -452,11 +452,11 @@ final class WriteData {
         }
     }
 
-    private static byte[] read(ValueFiles files, ValueName name) {
+    private static byte[] read(BlobFiles files, BlobRef name) {
         byte[] value = new byte[name.length()];
         try {
-            ValueFiles.Found found = files.read(name, value);
-            if (found != ValueFiles.Found.WHOLE) {
+            BlobFiles.Found found = files.read(name, value);
+            if (found != BlobFiles.Found.WHOLE) {
                 throw new IOException(name + ": " + found);
             }
         } catch (IOException unreadable) {
@@ -554,7 +554,7 @@ final class WriteData {
 
     private static List<Path> segments(Path data) throws IOException {
         try (Stream<Path> all = Files.walk(data)) {
-            return all.filter(file -> file.getFileName().toString().matches("journal-.*[.]log"))
+            return all.filter(file -> file.getFileName().toString().matches("journal-.*[.](log|dat)"))
                     .toList();
         }
     }

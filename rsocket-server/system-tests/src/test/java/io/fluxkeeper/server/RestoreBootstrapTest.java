@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -124,7 +125,7 @@ class RestoreBootstrapTest {
     @Test
     void aDamagedRestoreDoesNotBootstrapAnEmptyTree() throws Exception {
         try (LocalMachines machines = new LocalMachines(directory, "zab")) {
-            machines.restore(4, 1, releasedBackup("zab"));
+            machines.restore(4, 1, releasedBackup("31d7d29", "zab"));
             try (Stream<Path> files = Files.list(machines.data(4))) {
                 for (Path state :
                         files.filter(file -> file.toString().endsWith(".mv")).toList()) {
@@ -139,10 +140,10 @@ class RestoreBootstrapTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void aBackupOfAReleasedVersionRestores(String consensus) {
+    @CsvSource({"31d7d29, zab", "31d7d29, multi-paxos", "b5a95ff2, zab", "b5a95ff2, multi-paxos"})
+    void aBackupOfAReleasedVersionRestores(String commit, String consensus) {
         try (LocalMachines machines = new LocalMachines(directory, consensus)) {
-            machines.restore(2, 2, releasedBackup(consensus));
+            machines.restore(2, 2, releasedBackup(commit, consensus));
 
             machines.startAll(1, 2, 3);
 
@@ -152,8 +153,8 @@ class RestoreBootstrapTest {
         }
     }
 
-    /** Returns a backup of a single peer of {@code 31d7d29} with the znode {@code /released}. */
-    private static Path releasedBackup(String consensus) {
-        return Path.of("system-tests/src/test/resources/released/31d7d29", consensus + ".backup");
+    /** Returns a backup of a single peer of that release with the znode {@code /released}. */
+    private static Path releasedBackup(String commit, String consensus) {
+        return Path.of("system-tests/src/test/resources/released", commit, consensus + ".backup");
     }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,11 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Processes that use Curator's recipes and processes that use ours contend for the same paths. Each round kills one of
  * them, and every third round also kills the ensemble's leader. {@code -Dchangeover.released=JAR} adds a process with
- * an earlier client, on the paths that it can share with Curator.
+ * a released client on all paths. {@code -Dchangeover.early=JAR} adds one with the client of 5cbbbc4, which can share
+ * only two of the paths with Curator.
  */
 class ChangeoverRounds {
     private static final int ROUNDS = Integer.getInteger("changeover.rounds", 4);
     private static final String RELEASED = System.getProperty("changeover.released");
+    private static final String EARLY = System.getProperty("changeover.early");
     private static final Duration PATIENCE = Duration.ofSeconds(180);
 
     /** Acquisitions required of each process on each path between two kills. */
@@ -78,10 +81,14 @@ class ChangeoverRounds {
                     new Instance(ChangeoverWorker.CURATOR, CLASS_PATH, zooKeeperAddresses, ChangeoverWorker.PATHS));
             instances.add(new Instance("ours", CLASS_PATH, addresses, ChangeoverWorker.PATHS));
         }
-        if (RELEASED != null) {
-            assertThat(Path.of(RELEASED)).exists();
-            instances.add(new Instance(
-                    "released", RELEASED + File.pathSeparator + CLASS_PATH, addresses, List.of("/selector", "/mutex")));
+        startReleased("released", RELEASED, addresses, ChangeoverWorker.PATHS);
+        startReleased("early", EARLY, addresses, List.of("/selector", "/mutex"));
+    }
+
+    private void startReleased(String name, @Nullable String jar, String addresses, List<String> paths) {
+        if (jar != null) {
+            assertThat(Path.of(jar)).exists();
+            instances.add(new Instance(name, jar + File.pathSeparator + CLASS_PATH, addresses, paths));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.core.released.PublicApi;
 import io.fluxkeeper.core.released.ReleasedData;
 import io.fluxkeeper.server.released.CliTranscript.Ran;
 import java.io.IOException;
@@ -38,10 +39,21 @@ class ReleasedProgramsTest {
     @ParameterizedTest
     @MethodSource(COMMITS)
     void publicApiIsBackwardCompatible(String commit) throws IOException {
-        List<String> gone = new ArrayList<>(released(commit, "api.txt"));
-        gone.removeAll(PublicApi.lines());
+        assertThat(PublicApi.removedSince("/released/" + commit + "/api.txt"))
+                .as("removed from the public API, or changed")
+                .isEmpty();
+    }
 
-        assertThat(gone).as("removed from the public API, or changed").isEmpty();
+    @ParameterizedTest
+    @MethodSource("commitsWithSimulation")
+    void simulationApiIsBackwardCompatible(String commit) throws IOException {
+        assertThat(PublicApi.removedSince("/released/" + commit + "/simulated-api.txt"))
+                .as("removed from the simulation's API, or changed")
+                .isEmpty();
+    }
+
+    static Stream<String> commitsWithSimulation() {
+        return ReleasedData.commitsSince("31d7d29");
     }
 
     @ParameterizedTest

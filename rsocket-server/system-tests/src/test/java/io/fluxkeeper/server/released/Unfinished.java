@@ -32,8 +32,8 @@ import reactor.core.publisher.Mono;
 @SuppressWarnings("deprecation") // also runs with the client of an earlier release
 public final class Unfinished {
     /** The kinds of unfinished work, in the order in which to resume them. */
-    public static final List<String> ALL =
-            List.of("settings", "containers", "counter", "value", "latch", "permits", "service", "queue", "tasks");
+    public static final List<String> ALL = List.of(
+            "settings", "containers", "counter", "value", "latch", "permits", "service", "queue", "tasks", "failures");
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -46,6 +46,7 @@ public final class Unfinished {
     private static final String SERVICES = "/unfinished/services";
     private static final SharedQueue<String> QUEUE = SharedQueue.of("/unfinished/queue", String.class);
     private static final Tasks<String, Integer> TASKS = Tasks.of("/unfinished/tasks", String.class, Integer.class);
+    private static final SharedQueue<String> FAILING = SharedQueue.of("/unfinished/failing", String.class);
     private static final String CONTAINER = "/unfinished/container";
     private static final String UNUSED = "/unfinished/unused";
 
@@ -75,6 +76,15 @@ public final class Unfinished {
                 .subscribe();
         TASKS.progress(client).filter(progress -> progress.done() == 1).next().block(SOON);
         worker.dispose();
+        failOnce(client, FAILING.attempts(1), "dead letter");
+        failOnce(client, FAILING, "awaits its retry");
+    }
+
+    private static void failOnce(FluxkeeperClient client, SharedQueue<String> queue, String element) {
+        queue.put(client, element)
+                .thenMany(queue.consume(client, 1, taken -> Mono.error(new ArithmeticException("failed on purpose"))))
+                .onErrorComplete(ArithmeticException.class)
+                .blockLast(SOON);
     }
 
     /**
@@ -118,6 +128,7 @@ public final class Unfinished {
             case "queue" ->
                 QUEUE.consume(client, 1, Mono::just).take(4).collectList().block(SOON);
             case "tasks" -> tasks(client);
+            case "failures" -> failures(client);
             default -> throw new IllegalArgumentException(what);
         };
         return what + " " + result;
@@ -154,6 +165,20 @@ public final class Unfinished {
                 .toList();
         lease.release().block(SOON);
         return line;
+    }
+
+    /** Lists the dead letter, requeues it, and consumes it along with the element that awaits its retry. */
+    private static String failures(FluxkeeperClient client) {
+        List<String> reasons = FAILING.failed(client)
+                .map(failed -> failed.reason())
+                .collectList()
+                .block(SOON);
+        FAILING.retryFailed(client).block(SOON);
+        return reasons + " "
+                + FAILING.consume(client, 1, Mono::just)
+                        .take(2)
+                        .collectSortedList()
+                        .block(SOON);
     }
 
     /** The interrupted task is restarted, and the existing result is reused. */

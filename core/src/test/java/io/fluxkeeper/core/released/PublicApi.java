@@ -1,22 +1,12 @@
-package io.fluxkeeper.server.released;
+package io.fluxkeeper.core.released;
 
-import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.barrier.Barrier;
-import io.fluxkeeper.client.recipe.config.Counter;
-import io.fluxkeeper.client.recipe.leader.Elections;
-import io.fluxkeeper.client.recipe.lock.Locks;
-import io.fluxkeeper.client.recipe.member.Groups;
-import io.fluxkeeper.client.recipe.partition.Partitions;
-import io.fluxkeeper.client.recipe.queue.SharedQueue;
-import io.fluxkeeper.client.recipe.task.Tasks;
-import io.fluxkeeper.server.FluxkeeperServer;
-import io.fluxkeeper.server.config.ConfigKey;
-import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -24,6 +14,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -35,6 +26,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,27 +35,44 @@ import java.util.stream.Stream;
 
 /**
  * Lists this version's public API, one line per element. It covers the public types of the client, its recipes, the
- * embedded server and the JUnit extension, the core types in their signatures, and the members of all of these.
- * Anything reachable only through a signature with an internal type is excluded.
+ * embedded server, the JUnit extension, the simulated ensemble and the Spring starter, the core types in their
+ * signatures, and the members of all of these. Anything reachable only through a signature with an internal type is
+ * excluded.
  *
- * <p>{@code write-programs} in the resources runs {@link #main} with the classes of a released version.
+ * <p>{@code write-programs} in the system tests' resources runs {@link #main} with the classes of a released version.
  */
-@SuppressWarnings("deprecation") // also runs with the client of an earlier release
-final class PublicApi {
-    /** One type from each package whose public types are API. */
-    private static final List<Class<?>> ROOTS = List.of(
-            FluxkeeperClient.class,
-            Barrier.class,
-            Counter.class,
-            Elections.class,
-            Locks.class,
-            Groups.class,
-            Partitions.class,
-            SharedQueue.class,
-            Tasks.class,
-            FluxkeeperServer.class,
-            ConfigKey.class,
-            FluxkeeperExtension.class);
+public final class PublicApi {
+    /** One type from each package whose public types are API. Not every module or release has all of them. */
+    private static final List<Class<?>> ROOTS = Stream.of(
+                    "client.FluxkeeperClient",
+                    "client.recipe.Work",
+                    "client.recipe.barrier.Barrier",
+                    "client.recipe.config.Counter",
+                    "client.recipe.leader.Elections",
+                    "client.recipe.lock.Locks",
+                    "client.recipe.member.Groups",
+                    "client.recipe.partition.Partitions",
+                    "client.recipe.queue.SharedQueue",
+                    "client.recipe.task.Tasks",
+                    "server.FluxkeeperServer",
+                    "server.config.ConfigKey",
+                    "testing.FluxkeeperExtension",
+                    "testing.simulated.SimulatedEnsemble",
+                    "spring.FluxkeeperAutoConfiguration",
+                    "spring.actuate.FluxkeeperActuatorAutoConfiguration",
+                    "spring.config.LiveProperties",
+                    "spring.discovery.FluxkeeperServiceRegistry",
+                    "spring.integration.FluxkeeperLockRegistry",
+                    "spring.leader.LeaderOnly",
+                    "spring.shedlock.FluxkeeperLockProvider",
+                    "spring.test.FluxkeeperTest")
+            .map("io.fluxkeeper."::concat)
+            .filter(name -> PublicApi.class.getResource("/" + name.replace('.', '/') + ".class") != null)
+            .<Class<?>>map(PublicApi::load)
+            .toList();
+
+    /** Members inherited from these packages vary with the versions that an application uses. */
+    private static final List<String> PLATFORMS = List.of("java.", "org.springframework.", "net.javacrumbs.");
 
     /** The packages whose value types may appear in API signatures. */
     private static final Set<String> VALUES = Set.of(
@@ -91,7 +100,18 @@ final class PublicApi {
         lines().forEach(System.out::println);
     }
 
-    static Collection<String> lines() throws IOException {
+    /** Returns the lines of a release's record, a class path resource, that no longer describe this version. */
+    public static List<String> removedSince(String resource) throws IOException {
+        Collection<String> today = lines();
+        try (InputStream in = Objects.requireNonNull(PublicApi.class.getResourceAsStream(resource), resource)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !today.contains(line))
+                    .toList();
+        }
+    }
+
+    private static Collection<String> lines() throws IOException {
         return new PublicApi().allLines();
     }
 
@@ -178,8 +198,7 @@ final class PublicApi {
     private static List<Executable> members(Class<?> type) {
         List<Executable> members = new ArrayList<>();
         for (Method method : type.getMethods()) {
-            boolean fromTheJdk = method.getDeclaringClass().getName().startsWith("java.");
-            if (!method.isSynthetic() && !fromTheJdk && !isOfEveryObject(method)) {
+            if (!method.isSynthetic() && !isOfAPlatform(method) && !isOfEveryObject(method)) {
                 members.add(method);
             }
         }
@@ -189,6 +208,10 @@ final class PublicApi {
                 .filter(member -> canBeExtended(type) && Modifier.isProtected(member.getModifiers()))
                 .forEach(members::add);
         return members;
+    }
+
+    private static boolean isOfAPlatform(Member member) {
+        return PLATFORMS.stream().anyMatch(member.getDeclaringClass().getName()::startsWith);
     }
 
     private static boolean isOfEveryObject(Method method) {
@@ -206,7 +229,7 @@ final class PublicApi {
 
     private static List<Field> constants(Class<?> type) {
         return Arrays.stream(type.getFields())
-                .filter(field -> !field.getDeclaringClass().getName().startsWith("java."))
+                .filter(field -> !isOfAPlatform(field))
                 .toList();
     }
 
