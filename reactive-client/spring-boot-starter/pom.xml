@@ -11,7 +11,7 @@
 
   <artifactId>fluxkeeper-spring-boot-starter</artifactId>
   <name>Fluxkeeper Spring Boot Starter</name>
-  <description>Configuration, leadership, discovery, health and metrics for Spring Boot 3.5 and 4</description>
+  <description>Configuration, leadership, locks, discovery, health and metrics for Spring Boot 3.5 and 4</description>
 
   <properties>
     <module.name>io.fluxkeeper.spring</module.name>
@@ -116,6 +116,11 @@
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
       <scope>provided</scope>
     </dependency>
 

@@ -10,6 +10,7 @@ import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.spring.config.FluxkeeperConfigAutoConfiguration;
 import io.fluxkeeper.spring.discovery.FluxkeeperDiscoveryAutoConfiguration;
+import io.fluxkeeper.spring.integration.FluxkeeperIntegrationAutoConfiguration;
 import io.fluxkeeper.spring.leader.FluxkeeperLeaderAutoConfiguration;
 import io.fluxkeeper.spring.shedlock.FluxkeeperShedLockAutoConfiguration;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
         FluxkeeperConfigAutoConfiguration.class,
         FluxkeeperLeaderAutoConfiguration.class,
         FluxkeeperDiscoveryAutoConfiguration.class,
+        FluxkeeperIntegrationAutoConfiguration.class,
         FluxkeeperShedLockAutoConfiguration.class
     })
     static class Starter {}

@@ -3,6 +3,7 @@ package io.fluxkeeper.spring.test;
 import io.fluxkeeper.spring.FluxkeeperAutoConfiguration;
 import io.fluxkeeper.spring.config.FluxkeeperConfigAutoConfiguration;
 import io.fluxkeeper.spring.discovery.FluxkeeperDiscoveryAutoConfiguration;
+import io.fluxkeeper.spring.integration.FluxkeeperIntegrationAutoConfiguration;
 import io.fluxkeeper.spring.leader.FluxkeeperLeaderAutoConfiguration;
 import io.fluxkeeper.spring.shedlock.FluxkeeperShedLockAutoConfiguration;
 import java.lang.annotation.Documented;
@@ -31,6 +32,7 @@ import org.springframework.test.context.TestPropertySource;
     FluxkeeperConfigAutoConfiguration.class,
     FluxkeeperLeaderAutoConfiguration.class,
     FluxkeeperDiscoveryAutoConfiguration.class,
+    FluxkeeperIntegrationAutoConfiguration.class,
     FluxkeeperShedLockAutoConfiguration.class
 })
 public @interface AutoConfigureFluxkeeper {

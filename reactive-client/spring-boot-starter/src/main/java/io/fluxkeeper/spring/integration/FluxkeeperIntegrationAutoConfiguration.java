@@ -1,0 +1,23 @@
+package io.fluxkeeper.spring.integration;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.spring.ConditionalOnFluxkeeper;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Registers a Spring Integration lock registry, unless the application defines its own. */
+@AutoConfiguration
+@ConditionalOnFluxkeeper
+@ConditionalOnClass(LockRegistry.class)
+@EnableConfigurationProperties(LockRegistryProperties.class)
+public final class FluxkeeperIntegrationAutoConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(LockRegistry.class)
+    FluxkeeperLockRegistry fluxkeeperLockRegistry(FluxkeeperClient client, LockRegistryProperties properties) {
+        return new FluxkeeperLockRegistry(client, properties.path());
+    }
+}
