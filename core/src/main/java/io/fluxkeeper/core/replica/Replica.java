@@ -179,7 +179,7 @@ public final class Replica {
                 new Output());
         watches.enforcesAcls(state.enforcesAcls());
         recipes = new RecipeStreams(context, attachments, writes, watches, new Output());
-        peer.setWatchSources(watches, fifo::watchesOf);
+        peer.setWatchSources(watches, connection -> fifo.watchesOf(connection) + recipes.sizeOf(connection));
         digests = new ConsistencyChecker(context, effect -> effects.add(effect));
         checkpointer = new Checkpointer(context);
         applier = new Applier(
@@ -283,7 +283,7 @@ public final class Replica {
                 attachments.size(),
                 writes.size(),
                 reads.size(),
-                watches.size(),
+                watches.size() + recipes.size(),
                 fifo.watches());
     }
 
@@ -306,7 +306,7 @@ public final class Replica {
                 context.broadcast.lastLogged(),
                 attachments.size(),
                 0,
-                watches.size() + fifo.watches(),
+                watches.size() + recipes.size() + fifo.watches(),
                 context.state.znodeCount(),
                 context.config.version(),
                 withWarning(withWarning(status.note(), healthWarning()), securityWarning()));

@@ -1,133 +1,122 @@
 package io.fluxkeeper.core.tree;
 
-import io.fluxkeeper.core.Invariant;
-import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.layout.LockNodeName;
-import io.fluxkeeper.core.protocol.LockKind;
-import io.fluxkeeper.core.protocol.RecipeRequest;
-import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.HashMap;
+import io.fluxkeeper.core.Invariant;
 import java.util.Iterator;
 import java.util.List;
+import io.fluxkeeper.core.protocol.LockKind;
+import io.fluxkeeper.core.layout.LockNodeName;
 import java.util.Map;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-
+import io.fluxkeeper.core.protocol.RecipeRequest;
+import java.util.TreeSet;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.core.Zxid;
 /**
- * The lock nodes of the tree, by directory and in order of creation, so that deciding a grant never scans a directory.
- * It includes the nodes of Curator and of older clients. The index is derived from the znodes and is not stored.
+ * The lock nodes of the tree by directory, so that deciding a grant never scans a directory. It includes the nodes of
+ * Curator and of older clients. The index is derived from the znodes and is not stored.
+ *
+ * <p>Nodes wait in the order of their sequence numbers rather than of their creation, because Curator downgrades a write
+ * lock by creating a read node with the same number.
  */
 public final class LockIndex {
-    /** The heap that a lock node takes in this index if it is alone in its directory, without the path's characters. */
-    static final int NODE_BYTES = 256;
+/** The heap that a lock node takes in this index if it is alone in its directory, without the path's characters. */
+static final int NODE_BYTES = 320;
 
-    private enum Group {
-        UNSHARED,
-        SHARED,
-        TWIN
-    }
+/** Each node has an entry by its token. Unless it is a twin, it also has one by its sequence number. */
+private enum Section { BY_TOKEN, UNSHARED, SHARED }
 
-    private record Node(Group group, long token, String path) implements Comparable<Node> {
-        /** Sorts before the group's nodes with this token. */
-        static Node before(Group group, long token) {
-            return new Node(group, token, "");
-        }
+private record Entry(Section section, long key, String path) implements Comparable<Entry> {
+/** Sorts before the section's entries with this key. */
+static Entry before(Section section, long key) { return new Entry(section, key, ""); }
 
-        @Override
-        public int compareTo(Node other) {
-            if (group != other.group) {
-                return group.compareTo(other.group);
-            }
-            return token != other.token ? Long.compare(token, other.token) : path.compareTo(other.path);
-        }
-    }
+@Override public int compareTo(Entry other) {
+if (section != other.section) { return section.compareTo(other.section); }
+return key != other.key ? Long.compare(key, other.key) : path.compareTo(other.path);
+}
+}
 
-    private static final class Directory {
-        final TreeSet<Node> nodes = new TreeSet<>();
+private static final class Directory {
+final TreeSet<Entry> entries = new TreeSet<>();
+int nodes;
 
-        /** The number of Curator's nodes that understand only twins. */
-        int needTwins;
+/** The number of Curator's nodes that understand only twins. */
+int needTwins;
 
-        /** Counts the group's nodes that are older than the token, and stops at the limit. */
-        int countBefore(Group group, long token, int limit) {
-            Iterator<Node> older = nodes.subSet(Node.before(group, 0), Node.before(group, token))
-                    .iterator();
-            int count = 0;
-            for (; count < limit && older.hasNext(); count++) {
-                older.next();
-            }
-            return count;
-        }
+/** Counts up to {@code limit} predecessors. Numbers wrap around, so these are the 2^31 numbers before the given one. */
+int countBefore(Section section, int number, int limit) {
+long first = (long) number + Integer.MIN_VALUE;
+int count = count(section, first, number, limit);
+return number >= 0 ? count : count + count(section, (int) first, Long.MAX_VALUE, limit - count);
+}
 
-        void collect(Group group, long token, List<String> paths) {
-            for (Node node = nodes.ceiling(Node.before(group, token));
-                    node != null && node.group == group && node.token == token;
-                    node = nodes.higher(node)) {
-                paths.add(node.path);
-            }
-        }
-    }
+int count(Section section, long from, long to, int limit) {
+Iterator<Entry> range = entries.subSet(Entry.before(section, from), Entry.before(section, to)).iterator();
+int count = 0;
+for (; count < limit && range.hasNext(); count++) { range.next(); }
+return count;
+}
 
-    private final Map<String, Directory> directories = new HashMap<>();
+void update(LockNodeName node, long token, int sign) {
+update(new Entry(Section.BY_TOKEN, token, node.name()), sign);
+if (!node.isTwin()) {
+update(new Entry(node.kind() == LockKind.SHARED ? Section.SHARED : Section.UNSHARED, node.number(), node.name()), sign);
+nodes += sign;
+needTwins += node.needsTwins() ? sign : 0;
+}
+}
 
-    void changed(String path, @Nullable Znode before, @Nullable Znode after) {
-        long was = before != null && before.isEphemeral() ? before.czxid : 0;
-        long is = after != null && after.isEphemeral() ? after.czxid : 0;
-        LockNodeName name = was == is ? null : LockNodeName.orTwin(path);
-        if (name == null) {
-            return;
-        }
-        Group group = name.isTwin() ? Group.TWIN : name.kind() == LockKind.SHARED ? Group.SHARED : Group.UNSHARED;
-        int needsTwins = name.needsTwins() && group != Group.TWIN ? 1 : 0;
-        String parent = ZnodeTree.parentOf(path);
-        Directory directory = directories.computeIfAbsent(parent, first -> new Directory());
-        if (was != 0) {
-            Invariant.check(
-                    directory.nodes.remove(new Node(group, was, path)), "%s is missing from the lock index", path);
-            directory.needTwins -= needsTwins;
-        }
-        if (is != 0) {
-            directory.nodes.add(new Node(group, is, path));
-            directory.needTwins += needsTwins;
-        }
-        if (directory.nodes.isEmpty()) {
-            directories.remove(parent);
-        }
-    }
+private void update(Entry entry, int sign) {
+Invariant.check(sign > 0 ? entries.add(entry) : entries.remove(entry), "the lock index is inconsistent for %s", entry.path);
+}
+}
 
-    /** Whether a new contender would wait behind a Curator node that understands only twins. */
-    boolean needsTwins(ZnodePath lock) {
-        Directory directory = directories.get(lock.value());
-        return directory != null && directory.needTwins > 0;
-    }
+private final Map<String, Directory> directories = new HashMap<>();
 
-    /** The paths of the lock's nodes that the given transaction created. */
-    public List<String> nodes(ZnodePath lock, Zxid token, boolean withTwins) {
-        Directory directory = directories.get(lock.value());
-        List<String> paths = new ArrayList<>(1);
-        if (directory != null) {
-            directory.collect(Group.UNSHARED, token.value(), paths);
-            directory.collect(Group.SHARED, token.value(), paths);
-            if (withTwins) {
-                directory.collect(Group.TWIN, token.value(), paths);
-            }
-        }
-        return paths;
-    }
+void changed(String path, @Nullable Znode before, @Nullable Znode after) {
+long was = before != null && before.isEphemeral() ? before.czxid : 0;
+long is = after != null && after.isEphemeral() ? after.czxid : 0;
+LockNodeName node = was == is ? null : LockNodeName.orTwin(path);
+if (node == null) { return; }
+String parent = ZnodeTree.parentOf(path);
+Directory directory = directories.computeIfAbsent(parent, first -> new Directory());
+if (was != 0) { directory.update(node, was, -1); }
+if (is != 0) { directory.update(node, is, 1); }
+if (directory.entries.isEmpty()) { directories.remove(parent); }
+}
 
-    /** Whether the contender, whose nodes must exist, holds the lock. A contender never gains predecessors, so a grant is final. */
-    public boolean isGranted(RecipeRequest.Target lock, Zxid token) {
-        Directory directory =
-                Invariant.present(directories.get(lock.path().value()), "%s has no lock nodes", lock.path());
-        if (directory.nodes.size() <= lock.permitsMax()) {
-            return true;
-        }
-        int tolerated = lock.permitsMax() - lock.permits();
-        int ahead = directory.countBefore(Group.UNSHARED, token.value(), tolerated + 1);
-        if (lock.kind() != LockKind.SHARED) {
-            ahead += directory.countBefore(Group.SHARED, token.value(), tolerated + 1 - ahead);
-        }
-        return ahead <= tolerated;
-    }
+/** Whether a new contender would wait behind a Curator node that understands only twins. */
+boolean needsTwins(ZnodePath lock, LockKind kind) {
+Directory directory = directories.get(lock.value());
+if (directory == null || directory.needTwins == 0 || kind == LockKind.PERMIT) { return false; }
+return kind == LockKind.EXCLUSIVE || directory.count(Section.UNSHARED, Long.MIN_VALUE, Long.MAX_VALUE, 1) > 0;
+}
+
+/** The paths of the lock's nodes and twins that the given transaction created. */
+public List<String> nodes(ZnodePath lock, Zxid token) {
+Directory directory = directories.get(lock.value());
+List<String> paths = new ArrayList<>(1);
+if (directory != null) {
+for (Entry entry : directory.entries.tailSet(Entry.before(Section.BY_TOKEN, token.value()))) {
+if (entry.section != Section.BY_TOKEN || entry.key != token.value()) { break; }
+paths.add(entry.path);
+}
+}
+return paths;
+}
+
+/**
+ * Whether a contender, whose nodes must exist, holds the lock.
+ *
+ * @param number the sequence number of the contender's first node
+ */
+public boolean isGranted(RecipeRequest.Target lock, int number) {
+Directory directory = Invariant.present(directories.get(lock.path().value()), "%s has no lock nodes", lock.path());
+if (directory.nodes <= lock.permitsMax()) { return true; }
+int tolerated = lock.permitsMax() - lock.permits();
+int ahead = directory.countBefore(Section.UNSHARED, number, tolerated + 1);
+if (lock.kind() != LockKind.SHARED) { ahead += directory.countBefore(Section.SHARED, number, tolerated + 1 - ahead); }
+return ahead <= tolerated;
+}
 }

@@ -27,7 +27,7 @@ final class LockPlan {
         steps.ensure(path, missing -> LockDirectory.startsTemporary(missing, path) ? steps.touched(empty) : empty);
         Zxid directory = new Zxid(steps.require(Acl.READ, path).czxid); // a grant reveals the other contenders
         boolean permit = lock.kind() == LockKind.PERMIT;
-        boolean twins = !permit && steps.tree().locks().needsTwins(path);
+        boolean twins = steps.tree().locks().needsTwins(path, lock.kind());
         // An older client that waits for permits watches only its predecessor while that has version 0.
         Znode node = permit ? steps.touched(steps.ephemeral(lock.data())) : steps.ephemeral(lock.data());
         String prefix = LockNodeName.prefix(directory, lock.kind(), twins);
@@ -49,7 +49,7 @@ final class LockPlan {
     /** Needs no permission, because closing the session would delete the same znodes. */
     OperationResult unlock(RecipeOperation.Unlock unlock) {
         boolean contended = false;
-        for (String each : steps.tree().locks().nodes(unlock.path(), unlock.token(), true)) {
+        for (String each : steps.tree().locks().nodes(unlock.path(), unlock.token())) {
             ZnodePath path = new ZnodePath(each);
             Znode node = steps.owned(path, unlock.token());
             if (node != null) {

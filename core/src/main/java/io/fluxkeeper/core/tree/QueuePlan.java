@@ -49,7 +49,7 @@ final class QueuePlan {
             String message = "the queue " + put.path() + " has reached its capacity of " + put.capacity() + " elements";
             throw new PlanSteps.Rejected(new Refused(
                     steps.zxid(),
-                    ErrorCode.QUEUE_FULL,
+                    ErrorCode.QUOTA_EXCEEDED,
                     put.target(),
                     message,
                     null,

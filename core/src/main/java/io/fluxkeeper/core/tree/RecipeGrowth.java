@@ -38,7 +38,7 @@ public final class RecipeGrowth {
     static List<Operation> of(RecipeOperation operation, ZnodeTree tree) {
         ZnodePath path = operation.path();
         if (operation instanceof RecipeOperation.Lock lock) {
-            int nodes = lock.permits() + (tree.locks().needsTwins(path) ? TWINS : 0);
+            int nodes = lock.permits() + (tree.locks().needsTwins(path, lock.kind()) ? TWINS : 0);
             return Collections.nCopies(
                     nodes, create(path.child(LOCK_NODE), lock.data(), CreateMode.EPHEMERAL_SEQUENTIAL));
         } else if (operation instanceof RecipeOperation.Enqueue put) {

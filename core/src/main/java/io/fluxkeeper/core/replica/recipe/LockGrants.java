@@ -21,7 +21,8 @@ import java.util.TreeMap;
 
 /** Tells this peer's contenders that they hold their locks, in the batch that frees the last of them. */
 final class LockGrants {
-    private record Waiter(Contender contender, RecipeRequest.Target lock) {}
+    /** @param number the sequence number of the contender's first node at that lock */
+private record Waiter(Contender contender, RecipeRequest.Target lock, int number) {}
 
     private final ReplicaContext context;
     private final RecipeStreams streams;
@@ -55,7 +56,7 @@ final class LockGrants {
             TreeMap<Zxid, Waiter> queue = waiters.get(lock);
             while (queue != null
                     && !queue.isEmpty()
-                    && index().isGranted(queue.firstEntry().getValue().lock, queue.firstKey())) {
+                    && isGranted(queue.firstEntry().getValue())) {
                 Waiter first = queue.firstEntry().getValue();
                 first.contender.stopWaiting(first.lock);
                 if (first.contender.awaited == 0) {
@@ -66,12 +67,15 @@ final class LockGrants {
         changed.clear();
     }
 
-    private LockIndex index() {
+    private boolean isGranted(Waiter waiter) { return index().isGranted(waiter.lock, waiter.number); }
+
+private LockIndex index() {
         return context.state.tree().locks();
     }
 
     private final class Contender extends RecipeStream {
         private final List<RecipeRequest.Target> locks;
+private final List<Waiter> places = new ArrayList<>(1);
 
         /** The number of locks that are not granted yet. */
         private int awaited;
@@ -90,26 +94,24 @@ final class LockGrants {
         List<ZnodePath> findNodes() {
             List<ZnodePath> found = new ArrayList<>(1);
             for (RecipeRequest.Target lock : locks) {
-                List<String> paths = index().nodes(lock.path(), token, false);
-                // A request that resumes with another kind than its znodes have must not be granted by that kind's
-                // rule.
-                if (paths.size() != lock.permits()
-                        || Objects.requireNonNull(LockNodeName.orTwin(paths.get(0)))
-                                        .kind()
-                                != lock.kind()) {
-                    return List.of();
-                }
-                paths.forEach(path -> found.add(new ZnodePath(path)));
+                int before = found.size();
+LockNodeName first = null;
+for (String path : index().nodes(lock.path(), token)) {
+LockNodeName node = LockNodeName.of(path);
+// A request that resumes with another kind than its znodes have must not be granted by that kind's rule.
+if (node != null && node.kind() == lock.kind()) {
+found.add(new ZnodePath(path));
+first = first == null || node.isBefore(first) ? node : first;
+}
+}
+if (first == null || found.size() - before != lock.permits()) { return List.of(); }
+places.add(new Waiter(this, lock, first.number()));
             }
             return found;
         }
 
         @Override
-        void start() {
-            for (RecipeRequest.Target lock : locks) {
-                if (!index().isGranted(lock, token)) {
-                    waiters.computeIfAbsent(lock.path().value(), first -> new TreeMap<>())
-                            .put(token, new Waiter(this, lock));
+        void start() { for (Waiter place : places) { if (!isGranted(place)) { waiters.computeIfAbsent(place.lock.path().value(), first -> new TreeMap<>()).put(token, place);
                     awaited++;
                 }
             }

@@ -76,7 +76,12 @@ public final class RecipeStreams implements ReplicaProcessor {
         this.queues = new QueueDispatcher(context, this, attachments, writes);
     }
 
-    public void subscribe(ReplicaInput.Subscribed input, RecipeRequest request) {
+    /** The number of streams, which count as watches. */
+public int size() { return byId.size(); }
+
+public int sizeOf(long connection) { return byConnection.getOrDefault(connection, Set.of()).size(); }
+
+public void subscribe(ReplicaInput.Subscribed input, RecipeRequest request) {
         Refused refused = check(input, request);
         if (refused != null) {
             output.end(input.subscription(), refused);

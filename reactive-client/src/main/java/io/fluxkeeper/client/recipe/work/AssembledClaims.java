@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.WatchSpec;
@@ -180,6 +181,6 @@ final class AssembledClaims extends ClaimSource {
     }
 
     private Flux<String> names(ZnodePath directory) {
-        return session.at(directory.value()).childNames();
+        return session.raw().childNames(ChildrenSpec.of(directory.value()));
     }
 }

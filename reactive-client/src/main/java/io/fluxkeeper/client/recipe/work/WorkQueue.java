@@ -35,7 +35,7 @@ public final class WorkQueue {
                 .then()
                 .onErrorMap(
                         RefusedException.class,
-                        refused -> refused.code() == ErrorCode.QUEUE_FULL
+                        refused -> refused.code() == ErrorCode.QUOTA_EXCEEDED && refused.refused().expected() != null
                                 ? full.apply(Objects.requireNonNullElse(
                                                 refused.refused().actual(), 0L)
                                         .intValue())

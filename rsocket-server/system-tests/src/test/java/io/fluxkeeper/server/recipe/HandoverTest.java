@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Many clients wait for one lock. The cost of a handover, measured by the peer's metrics, must not grow with the number
- * of waiters. {@code -Dqueue.clients=1000} gives the figures of reactive-client/docs/recipes.md.
+ * of waiters. {@code -Dqueue.clients=1000} tries a longer queue.
  */
 @Timeout(600)
 class HandoverTest {
@@ -95,8 +95,7 @@ class HandoverTest {
     }
 
     /**
-     * Waits until the given number of clients is queued with one watch each. The holder watches its own lock node, and
-     * each waiter watches the node that it waits for.
+     * Waits until the given number of clients is queued with one stream each.
      */
     private static void awaitLine(FluxkeeperClient client, LockSpec spec, int places) {
         await().atMost(SOON)

@@ -1,5 +1,6 @@
 package io.fluxkeeper.testing.simulated;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -64,8 +65,7 @@ class LockDirectoryTest {
     }
 
     @Test
-    void busyDirectoryStaysAndIsNotReadForEachUse() {
-        Simulation.peers(1).seed(1).run(ensemble -> {
+    void busyDirectoryOfAnOlderEnsembleStaysAndIsNotReadForEachUse() { Simulation.peers(1).semanticsVersion(SemanticsVersion.RECIPES - 1).seed(1).run(ensemble -> {
             AtomicInteger calls = new AtomicInteger();
             ObservationRegistry registry = ObservationRegistry.create();
             registry.observationConfig().observationHandler(call -> calls.incrementAndGet() > 0);
@@ -91,7 +91,7 @@ class LockDirectoryTest {
 
     @Test
     void directoryThatWasRecreatedBetweenTwoUsesDoesNotReviveAFence() {
-        Simulation.peers(1).seed(1).run(ensemble -> {
+        Simulation.peers(1).semanticsVersion(SemanticsVersion.RECIPES - 1).seed(1).run(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             String first = ensemble.await(lockNodeOfOneUse(client));
             ensemble.await(
