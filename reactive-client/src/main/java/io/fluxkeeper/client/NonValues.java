@@ -1,7 +1,6 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.core.znode.WithData;
-import io.netty.buffer.ByteBuf;
 import java.io.InputStream;
 import java.io.Reader;
 import java.lang.reflect.Modifier;
@@ -26,8 +25,7 @@ import org.reactivestreams.Publisher;
 final class NonValues {
     private static final List<Class<?>> ASYNCHRONOUS =
             List.of(Publisher.class, Flow.Publisher.class, Future.class, CompletionStage.class);
-    private static final List<Class<?>> UNREAD =
-            List.of(InputStream.class, Reader.class, BaseStream.class, ByteBuf.class);
+    private static final List<Class<?>> UNREAD = List.of(InputStream.class, Reader.class, BaseStream.class);
 
     /** The API types that applications store on purpose. Listed by name, because the recipes depend on this package. */
     private static final Set<String> API_VALUES = Set.of(
@@ -70,7 +68,8 @@ final class NonValues {
         if (ASYNCHRONOUS.stream().anyMatch(kind -> kind.isAssignableFrom(type))) {
             return "write its result instead, for example in flatMap";
         }
-        if (UNREAD.stream().anyMatch(kind -> kind.isAssignableFrom(type))) {
+        if (UNREAD.stream().anyMatch(kind -> kind.isAssignableFrom(type))
+                || type.getName().startsWith("io.netty.buffer.")) {
             return "read its content first";
         }
         if (type.isSynthetic()) {

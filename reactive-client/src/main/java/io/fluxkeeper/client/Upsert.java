@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -79,7 +80,7 @@ final class Upsert {
     private static boolean needsFallback(Throwable failure) {
         return failure instanceof BadRequestException
                 || failure instanceof RefusedException refused
-                        && ErrorResponses.isDenied(refused)
+                        && Permissions.isDenied(refused)
                         && refused.failedOperation() == null;
     }
 

@@ -37,16 +37,6 @@ public final class ErrorResponses {
         };
     }
 
-    /**
-     * Whether the client lacks a permission. Rejected credentials have the same code, but no zxid, because a peer
-     * rejects them without consulting the tree.
-     */
-    public static boolean isDenied(Throwable failure) {
-        return failure instanceof RefusedException refused
-                && refused.code() == ErrorCode.NO_AUTH
-                && refused.zxid().value() != 0;
-    }
-
     private static RefusedException decided(ServerReply.Refused refused) {
         return switch (refused.code()) {
             case NO_NODE -> new NoNodeException(refused);

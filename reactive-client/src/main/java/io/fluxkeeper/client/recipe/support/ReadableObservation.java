@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.support;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.protocol.EventType;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +64,6 @@ final class ReadableObservation {
                 : client.raw()
                         .exists(spec.path().value())
                         .then()
-                        .onErrorComplete(failure -> !ErrorResponses.isDenied(failure));
+                        .onErrorComplete(failure -> !Permissions.isDenied(failure));
     }
 }

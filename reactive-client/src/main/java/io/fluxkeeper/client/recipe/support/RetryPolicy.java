@@ -8,7 +8,7 @@ import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class RetryPolicy {
         return failure instanceof RetryableException
                 || failure instanceof OutcomeUnknownException
                 || failure instanceof RefusedException refused
-                        && !ErrorResponses.isDenied(refused)
+                        && !Permissions.isDenied(refused)
                         && refused.code() != ErrorCode.INVALID_ACL
                         && refused.code() != ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
     }
@@ -118,7 +118,7 @@ public final class RetryPolicy {
         return RandomSource.backoff(Long.MAX_VALUE, PAUSE_MAX)
                 .maxBackoff(ReadableObservation.CHECK_INTERVAL)
                 .transientErrors(true)
-                .filter(ErrorResponses::isDenied)
+                .filter(Permissions::isDenied)
                 .doBeforeRetry(again -> {
                     if (again.totalRetriesInARow() == 0) {
                         LOG.warn(
