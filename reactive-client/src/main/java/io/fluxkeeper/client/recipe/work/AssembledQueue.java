@@ -21,8 +21,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Adds and moves queue elements with ordinary reads and writes; see {@link Fallback}. */
 final class AssembledQueue {
-    /** Completes when this client's latest put has been submitted or has ended. */
-    private final AtomicReference<Mono<Void>> lastPut = new AtomicReference<>(Mono.empty());
+    
 
     private AssembledQueue() {}
 
@@ -32,18 +31,13 @@ final class AssembledQueue {
                 .then();
     }
 
-    /** The reads of concurrent puts overlap, but their elements are created in subscription order. */
-    static Mono<Void> enqueue(FluxkeeperClient client, RecipeOperation.Enqueue put, IntFunction<Throwable> full) {
+    
+    static Mono<Void> enqueue(FluxkeeperClient client, RecipeOperation.Enqueue put, PutOrder.Ticket ticket, IntFunction<Throwable> full) {
         QueueLayout queue = QueueLayout.of(put.path());
         ZnodePath directory = put.delayMillis() == 0 ? queue.ready() : queue.delayed();
         String plain = ElementName.prefix(put.priority());
         String prefix = put.delayMillis() == 0 ? plain : ElementName.delayed(nowMillis() + put.delayMillis(), plain);
-        Sinks.Empty<Void> submitted = Sinks.empty();
-        Mono<Void> earlier = client.attachment(AssembledQueue.class, AssembledQueue::new)
-                .lastPut
-                .getAndSet(submitted.asMono());
-        // The scheduler keeps a long line of waiting puts from recursing.
-        Runnable letNextGo = () -> Schedulers.parallel().schedule(submitted::tryEmitEmpty);
+        
         return prepare(client, queue)
                 .then(Mono.zip(
                         Mono.zip(
@@ -53,15 +47,15 @@ final class AssembledQueue {
                         WorkQueue.count(client, queue.failed()),
                         numbered(client, directory, prefix)))
                 .flatMap(found -> found.getT1() + found.getT2() < put.capacity()
-                        ? earlier.thenReturn(found.getT3().data(put.data()))
+                        ? ticket.turn().thenReturn(found.getT3().data(put.data()))
                         : Mono.error(full.apply(found.getT2())))
-                .flatMapMany(spec -> Flux.merge(client.raw().create(spec), Mono.fromRunnable(letNextGo)))
+                .flatMapMany(spec -> Flux.merge(client.raw().create(spec), Mono.fromRunnable(ticket::close)))
                 // A negative number is the only sign that the 32-bit counter has already overflowed.
                 .concatMap(created -> created.path().name().startsWith(prefix + "-")
                         ? useLongNumbers(client, directory)
                         : Mono.empty())
                 .then()
-                .doFinally(end -> earlier.subscribe(null, null, letNextGo));
+                ;
     }
 
     /** Moves a due element to the ready ones. Does nothing if another consumer was faster. */

@@ -40,7 +40,7 @@ public final class WorkQueue {
                                                 refused.refused().actual(), 0L)
                                         .intValue())
                                 : refused);
-        return Fallback.of(client).choose(operation, () -> AssembledQueue.enqueue(client, put, full));
+        return Mono.using(() -> PutOrder.next(client), ticket -> Fallback.of(client).choose(operation, () -> AssembledQueue.enqueue(client, put, ticket, full)), PutOrder.Ticket::close);
     }
 
     /** Counts the elements that are ready, claimed or delayed. */
