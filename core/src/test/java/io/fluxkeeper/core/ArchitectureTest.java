@@ -134,7 +134,7 @@ class ArchitectureTest {
                 "binary",
                 "value",
                 "znode",
-                "protocol",
+                "protocol", "layout",
                 "consensus",
                 "journal",
                 "store",
