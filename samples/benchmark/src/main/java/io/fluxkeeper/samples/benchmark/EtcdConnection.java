@@ -2,6 +2,8 @@ package io.fluxkeeper.samples.benchmark;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /**
@@ -58,6 +60,16 @@ final class EtcdConnection implements LoadConnection {
         // etcd stores the lock under the key PATH/LEASE_ID, with the lease id in hexadecimal.
         return channel.call(LOCK + "Lock", key(path).add(LEASE_ID, lease))
                 .then(channel.call(LOCK + "Unlock", key(path + "/" + Long.toHexString(lease))));
+    }
+
+    @Override
+    public OperationSource locks(Supplier<String> paths) {
+        return () -> lockAndUnlock(paths.get());
+    }
+
+    @Override
+    public OpenQueue queue(String path, Consumer<String> work, Consumer<Throwable> onFailure) {
+        throw new UnsupportedOperationException("etcd has no queue; run the queue workload without --against etcd");
     }
 
     @Override

@@ -3,10 +3,15 @@ package io.fluxkeeper.samples.benchmark;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.NotEmptyException;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.protocol.Operation;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -54,12 +59,29 @@ final class FluxkeeperConnection implements LoadConnection {
     }
 
     @Override
+    public OperationSource locks(Supplier<String> paths) {
+        return () -> DistributedLock.of(paths.get())
+                .using(client, fence -> Mono.empty())
+                .then();
+    }
+
+    @Override
+    public OpenQueue queue(String path, Consumer<String> work, Consumer<Throwable> onFailure) {
+        SharedQueue<String> queue = SharedQueue.of(path, String.class);
+        return new OpenQueue(
+                element -> queue.put(client, element),
+                queue.consume(client, 1, element -> Mono.fromRunnable(() -> work.accept(element)))
+                        .subscribe(null, onFailure));
+    }
+
+    @Override
     public Mono<?> clear(String root) {
-        return client.children(root)
-                .flatMapIterable(reply -> reply.names())
-                .flatMap(name -> delete(root + "/" + name).onErrorComplete(NoNodeException.class), SETUP_IN_FLIGHT)
-                .then(delete(root))
-                .onErrorComplete(NoNodeException.class);
+        return new SubtreeDeleter(
+                        this,
+                        path -> client.children(path).map(reply -> reply.names()),
+                        NoNodeException.class,
+                        NotEmptyException.class)
+                .delete(root);
     }
 
     @Override

@@ -9,21 +9,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.SingleWriterRecorder;
+import org.HdrHistogram.Recorder;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /**
  * A closed-loop load generator: each {@code Slot} sends its next request when the previous response arrives. Each
- * connection has one latency recorder, since all its responses arrive on one event loop. Any failed request aborts the
- * measurement, because errors would distort the results.
+ * connection has one latency recorder. Any failed request aborts the measurement,
+ * because errors would distort the results.
  */
 final class Load {
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
     private static final int STOP_SECONDS = 40;
 
     private final List<Slot> slots = new ArrayList<>();
-    private final List<SingleWriterRecorder> recorders = new ArrayList<>();
+    private final List<Recorder> recorders = new ArrayList<>();
     private final AtomicInteger active = new AtomicInteger();
     /** Completes when the load has stopped. Replaced each time the load is started. */
     private volatile CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -36,7 +36,7 @@ final class Load {
      * @param slotOperations one source of operations for each request that the connection keeps in flight
      */
     void connection(List<OperationSource> slotOperations) {
-        SingleWriterRecorder recorder = new SingleWriterRecorder(1_000, LATENCY_NANOS_MAX, 3);
+        Recorder recorder = new Recorder(1_000, LATENCY_NANOS_MAX, 3);
         recorders.add(recorder);
         slotOperations.forEach(operations -> slots.add(new Slot(operations, recorder)));
     }
@@ -56,7 +56,7 @@ final class Load {
      */
     long drainInto(Histogram all) {
         long operations = 0;
-        for (SingleWriterRecorder recorder : recorders) {
+        for (Recorder recorder : recorders) {
             Histogram interval = recorder.getIntervalHistogram();
             operations += interval.getTotalCount();
             all.add(interval);
@@ -104,15 +104,15 @@ final class Load {
     }
 
     /**
-     * Keeps one request in flight. The thread that starts the load sends the first request. All callbacks run on one
-     * event loop.
+     * Keeps one request in flight. The thread that starts the load sends the first request, and the thread that
+     * completes a request sends the next.
      */
     private final class Slot implements CoreSubscriber<Object> {
         private final OperationSource operations;
-        private final SingleWriterRecorder recorder;
+        private final Recorder recorder;
         private long sentNanos;
 
-        Slot(OperationSource operations, SingleWriterRecorder recorder) {
+        Slot(OperationSource operations, Recorder recorder) {
             this.operations = operations;
             this.recorder = recorder;
         }

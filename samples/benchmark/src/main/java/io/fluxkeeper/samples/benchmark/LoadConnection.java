@@ -1,6 +1,10 @@
 package io.fluxkeeper.samples.benchmark;
 
 import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -28,8 +32,24 @@ interface LoadConnection {
     /** Acquires the exclusive lock and releases it. */
     Mono<?> lockAndUnlock(String path);
 
-    /** Deletes a znode and its children, if it exists. */
+    /**
+     * Returns operations that each acquire and release the exclusive lock on the next path. The sources of one
+     * connection run concurrently.
+     */
+    OperationSource locks(Supplier<String> paths);
+
+    /**
+     * Opens a queue with at-least-once delivery, and starts a consumer that processes one element at a time.
+     *
+     * @param onFailure called if the consumer stops with an error
+     */
+    OpenQueue queue(String path, Consumer<String> work, Consumer<Throwable> onFailure);
+
+    /** Deletes a znode and its descendants, if it exists. */
     Mono<?> clear(String root);
 
     void close();
+
+    /** The means to put an element into a queue, and to stop this connection's consumer. */
+    record OpenQueue(Function<String, Mono<?>> put, Disposable consumer) {}
 }

@@ -32,7 +32,8 @@ final class Options {
             paramLabel = "NAME",
             description = "The workload: get, set, create (alternating creates and deletes),"
                     + " mixed (9 gets per set), single (one set at a time),"
-                    + " lock (all connections contend for one lock), or echo (bare RSocket).")
+                    + " lock (all connections contend for one lock), paths (each lock on a new path),"
+                    + " queue (each connection is a producer and a consumer), or echo (bare RSocket).")
     Workload workload = Workload.GET;
 
     @Option(

@@ -17,6 +17,13 @@ enum Workload {
     SINGLE,
     /** Every connection acquires the same lock and releases it at once. Each hand-over counts as one operation. */
     LOCK,
+    /** Acquires and releases uncontended locks, each on a path that has never existed. */
+    PATHS,
+    /**
+     * Every connection puts elements into one queue, and consumes one element at a time. An operation lasts from the
+     * put until a consumer has done the element's work.
+     */
+    QUEUE,
     /** A bare RSocket request-response echo, which shows the limit of the transport on this machine. */
     ECHO
 }

@@ -17,6 +17,7 @@ final class ZnodeLoad {
     private final Options options;
     private final byte[] value;
     private final Keys keys;
+    private final QueueLoad queue;
     private final List<LoadConnection> clients;
 
     /** Connects to the servers round-robin, so that the load is spread evenly. */
@@ -27,6 +28,7 @@ final class ZnodeLoad {
                 .toList();
         value = new byte[options.valueBytes];
         keys = new Keys(options);
+        queue = new QueueLoad(options.valueBytes);
     }
 
     /** Creates the znodes, after deleting any that an earlier workload left behind. */
@@ -43,6 +45,7 @@ final class ZnodeLoad {
 
     /** Deletes the benchmark's znodes. */
     void clear() {
+        queue.stopConsumers();
         clients.get(0).clear(Keys.ROOT).block(LoadConnection.SETUP_TIME);
     }
 
@@ -72,11 +75,19 @@ final class ZnodeLoad {
                 yield () -> clients.get(turn.getAndIncrement() % clients.size()).set(keys.any(random), value);
             }
             case LOCK -> () -> client.lockAndUnlock(LOCK);
+            case PATHS -> {
+                // A parent for each slot keeps the listings of the clean-up below ZooKeeper's reply limit.
+                client.create(own, EMPTY).block(LoadConnection.SETUP_TIME);
+                AtomicInteger number = new AtomicInteger();
+                yield client.locks(() -> own + "/" + number.incrementAndGet());
+            }
+            case QUEUE -> queue.producer(client);
             case ECHO -> throw new IllegalArgumentException("the echo workload does not use znodes");
         };
     }
 
     void close() {
+        queue.stopConsumers();
         clients.forEach(LoadConnection::close);
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -12,16 +13,20 @@ import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.NoNodeException;
+import org.apache.zookeeper.KeeperException.NotEmptyException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import reactor.core.CoreSubscriber;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A connection of the official ZooKeeper client. Curator opens it and provides the lock; other requests bypass Curator.
+ * A connection of the official ZooKeeper client. Curator opens it and provides the recipes; other requests bypass
+ * Curator.
  */
 final class ZooKeeperConnection implements LoadConnection {
     private static final int ANY_VERSION = -1;
@@ -38,8 +43,8 @@ final class ZooKeeperConnection implements LoadConnection {
     private final CuratorFramework curator;
     private final ZooKeeper client;
 
-    /** A dedicated thread for lock operations, because Curator's lock blocks the calling thread. */
-    private final Scheduler lockThread = Schedulers.newBoundedElastic(1, SETUP_IN_FLIGHT, "lock");
+    private final Disposable.Composite lockThreads = Disposables.composite();
+    private final Scheduler lockThread = newLockThread();
 
     ZooKeeperConnection(String address) {
         curator = CuratorFrameworkFactory.builder()
@@ -50,6 +55,13 @@ final class ZooKeeperConnection implements LoadConnection {
                 .build();
         curator.start();
         client = Objects.requireNonNull(Mono.fromCallable(this::awaitSession).block());
+    }
+
+    /** Each concurrent lock operation needs a thread, because Curator's lock blocks its caller. */
+    private Scheduler newLockThread() {
+        Scheduler thread = Schedulers.newBoundedElastic(1, SETUP_IN_FLIGHT, "lock");
+        lockThreads.add(thread);
+        return thread;
     }
 
     private ZooKeeper awaitSession() throws Exception {
@@ -82,28 +94,44 @@ final class ZooKeeperConnection implements LoadConnection {
 
     @Override
     public Mono<?> lockAndUnlock(String path) {
+        return lockAndUnlock(path, lockThread);
+    }
+
+    private Mono<?> lockAndUnlock(String path, Scheduler thread) {
         return Mono.fromCallable(() -> {
                     InterProcessMutex lock = new InterProcessMutex(curator, path);
                     lock.acquire();
                     lock.release();
                     return path;
                 })
-                .subscribeOn(lockThread);
+                .subscribeOn(thread);
+    }
+
+    @Override
+    public OperationSource locks(Supplier<String> paths) {
+        Scheduler thread = newLockThread();
+        return () -> lockAndUnlock(paths.get(), thread);
+    }
+
+    @Override
+    public OpenQueue queue(String path, Consumer<String> work, Consumer<Throwable> onFailure) {
+        return CuratorQueue.open(curator, path, work, onFailure);
     }
 
     @Override
     public Mono<?> clear(String root) {
-        return Mono.fromCallable(() -> client.getChildren(root, false))
-                .flatMapIterable(names -> names)
-                .flatMap(name -> delete(root + "/" + name).onErrorComplete(NoNodeException.class), SETUP_IN_FLIGHT)
-                .then(delete(root))
-                .onErrorComplete(NoNodeException.class);
+        return new SubtreeDeleter(
+                        this,
+                        path -> Mono.fromCallable(() -> client.getChildren(path, false)),
+                        NoNodeException.class,
+                        NotEmptyException.class)
+                .delete(root);
     }
 
     @Override
     public void close() {
         curator.close();
-        lockThread.dispose();
+        lockThreads.dispose();
     }
 
     private static void answered(int code, String path, Object context) {

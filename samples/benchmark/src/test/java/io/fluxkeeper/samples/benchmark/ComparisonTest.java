@@ -70,6 +70,13 @@ class ComparisonTest {
     }
 
     @Test
+    void recipesPlanEndsWithTheWorkloadThatLeavesPathsToDelete() {
+        assertThat(Plan.stages(Options.parse("--plan", "recipes.plan")))
+                .map(ComparisonTable::label)
+                .containsExactly("lock, 100, 3 / 3", "queue, 100, 20 / 100", "paths, 100, 12 / 240");
+    }
+
+    @Test
     void planRejectsOptionsThatWouldBeIgnored(@TempDir Path directory) throws IOException {
         String plan = Files.writeString(directory.resolve("plan"), "--workload set --launches 2")
                 .toString();
