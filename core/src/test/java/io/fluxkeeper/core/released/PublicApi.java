@@ -27,6 +27,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,8 +68,7 @@ public final class PublicApi {
                     "spring.shedlock.FluxkeeperLockProvider",
                     "spring.test.FluxkeeperTest")
             .map("io.fluxkeeper."::concat)
-            .filter(name -> PublicApi.class.getResource("/" + name.replace('.', '/') + ".class") != null)
-            .<Class<?>>map(PublicApi::load)
+            .flatMap(name -> load(name).stream())
             .toList();
 
     /** Members inherited from these packages vary with the versions that an application uses. */
@@ -150,18 +150,20 @@ public final class PublicApi {
             for (Path file : (Iterable<Path>) files::iterator) {
                 String name = file.getFileName().toString();
                 if (name.endsWith(".class") && !name.equals("package-info.class")) {
-                    types.add(load(packageName + "." + name.substring(0, name.length() - ".class".length())));
+                    load(packageName + "." + name.substring(0, name.length() - ".class".length()))
+                            .ifPresent(types::add);
                 }
             }
             return types;
         }
     }
 
-    private static Class<?> load(String name) {
+    /** Empty if the class is absent or needs another Spring version. A released class then counts as removed. */
+    private static Optional<Class<?>> load(String name) {
         try {
-            return Class.forName(name, false, PublicApi.class.getClassLoader());
-        } catch (ClassNotFoundException e) {
-            throw new AssertionError(e);
+            return Optional.of(Class.forName(name, false, PublicApi.class.getClassLoader()));
+        } catch (ClassNotFoundException | NoClassDefFoundError absent) {
+            return Optional.empty();
         }
     }
 

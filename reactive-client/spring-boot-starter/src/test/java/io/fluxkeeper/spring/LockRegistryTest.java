@@ -34,6 +34,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests Spring Integration's lock registry against the contract of {@link Lock}. */
+@SuppressWarnings("LockNotBeforeTry") // closing the application after each test releases its locks
 class LockRegistryTest {
     private static final String PATH = "/SpringIntegration-LockRegistry/order";
 

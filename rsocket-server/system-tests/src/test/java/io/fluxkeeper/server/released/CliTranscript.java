@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * A transcript of CLI commands run in sequence against a fresh peer. A line that starts with {@code $} is a command. It
  * is followed by its standard output, its standard error prefixed with {@code !}, and its exit code prefixed with
- * {@code =}. Values that vary between runs are replaced by {@code ZXID}, {@code TIME}, {@code ADDRESS} or
- * {@code VERSION}.
+ * {@code =}. Values that vary between runs are replaced by {@code ZXID}, {@code TIME}, {@code ADDRESS},
+ * {@code HASH} or {@code VERSION}.
  *
  * <p>A command's standard input follows it after {@code <}, with Java escapes. The argument {@code TOKEN} stands for
  * the operator token file.
@@ -139,6 +139,7 @@ final class CliTranscript {
                         "(?m)^\\d+:\\d+(\\+\\d+)?@[0-9a-f]{8}(?= )",
                         "ZXID") // watch prints a position where it once printed a zxid
                 .replaceAll("\\b\\d+:\\d+\\b", "ZXID")
+                .replaceAll("@[0-9a-f]{8}(?=\")", "@HASH")
                 .replaceAll("(?<=\"version\":)\"[^\"]+\"", "\"VERSION\"")
                 .replaceAll("(?<=^fluxkeeper )(\\d\\S+|\\(built from source\\))", "VERSION")
                 .replaceAll("(?m)(?<=^semanticsVersion {1,99})\\d+", "VERSION")
