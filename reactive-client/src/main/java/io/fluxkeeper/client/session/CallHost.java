@@ -8,8 +8,8 @@ interface CallHost extends WatchHost {
     /** Reports a successful response, which resets the reconnect backoff. */
     void progress();
 
-    /** Sends the reads that were waiting for earlier writes to be sent. */
-    void sendQueuedReads();
+    /** Sends the queued reads below this {@link ClientCall#order} that no longer have to wait. */
+    void sendReadsBefore(long order);
 
     /** The last connection failure; null if the client is connected or no attempt has failed yet. */
     @Nullable Throwable connectionFailure();

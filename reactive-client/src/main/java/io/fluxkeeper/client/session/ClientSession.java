@@ -683,8 +683,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     }
 
     @Override
-    public void sendQueuedReads() {
-        reads.sendQueued();
+    public void sendReadsBefore(long order) {
+        reads.sendQueuedBefore(order);
     }
 
     @Override

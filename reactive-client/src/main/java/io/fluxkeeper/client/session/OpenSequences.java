@@ -41,6 +41,10 @@ final class OpenSequences {
         }
     }
 
+    boolean isEmpty() {
+        return paths.isEmpty();
+    }
+
     boolean delaysRead(long order) {
         return exclusive != null && exclusive.order < order;
     }

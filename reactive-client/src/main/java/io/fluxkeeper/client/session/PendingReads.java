@@ -43,8 +43,12 @@ final class PendingReads {
     }
 
     void sendQueued() {
+        sendQueuedBefore(Long.MAX_VALUE);
+    }
+
+    void sendQueuedBefore(long order) {
         Read<?> read = (Read<?>) waiting.first();
-        while (read != null && host.link() != null && !mustWait(read)) {
+        while (read != null && read.order < order && host.link() != null && !mustWait(read)) {
             send(read);
             read = (Read<?>) waiting.first();
         }

@@ -64,6 +64,9 @@ final class WritePipeline {
 
     private final OpenSequences sequences = new OpenSequences();
 
+    /** The {@link ClientCall#order} of the latest write that begins a sequence or may have to wait for one. */
+    private long lastSequenceOrder;
+
     private int windowMax = 1;
     private long lastCxid;
 
@@ -202,12 +205,16 @@ final class WritePipeline {
 
     /**
      * Whether the read must wait for an earlier write to be sent. A peer orders a read only after the writes that
-     * already have a cxid.
+     * already have a cxid. Writes that are queued only because of back-pressure do not delay reads.
      */
     boolean delays(ClientCall<?> read) {
-        ClientCall<?> unsent = waiting.first();
         return host.session() != null
-                && (sequences.delaysRead(read.order) || unsent != null && unsent.order < read.order);
+                && (sequences.delaysRead(read.order) || hasQueuedUpTo(Math.min(read.order, lastSequenceOrder)));
+    }
+
+    private boolean hasQueuedUpTo(long order) {
+        ClientCall<?> first = waiting.first();
+        return first != null && first.order <= order;
     }
 
     /** Assigns cxids to queued writes and sends them, as far as the window allows. */
@@ -216,12 +223,12 @@ final class WritePipeline {
         if (link == null || resendFrom != NONE) {
             return;
         }
-        host.sendQueuedReads();
         Write<?> write = (Write<?>) waiting.first();
         while (write != null
                 && fitsInWindow(write)
                 && !host.waitsForWatches(write)
                 && !sequences.delaysWrite(write.sequence, write.request)) {
+            host.sendReadsBefore(write.order);
             CallList.remove(write);
             if (write.isCancelled()) {
                 // The write is still queued only because the event loop has not processed its cancellation yet.
@@ -233,9 +240,9 @@ final class WritePipeline {
                 assignCxid(write);
                 sendFirst(write, link);
             }
-            host.sendQueuedReads();
             write = (Write<?>) waiting.first();
         }
+        host.sendReadsBefore(Long.MAX_VALUE);
     }
 
     /**
@@ -423,6 +430,9 @@ final class WritePipeline {
                 order = sequence.order;
                 waiting.insertInOrder(this);
             } else {
+                if (sequence != null || !sequences.isEmpty() || hasQueuedUpTo(lastSequenceOrder)) {
+                    lastSequenceOrder = order;
+                }
                 waiting.addLast(this);
             }
             if (starts != null && !starts.accepted((Write<ServerReply.MultiDone>) this)) {

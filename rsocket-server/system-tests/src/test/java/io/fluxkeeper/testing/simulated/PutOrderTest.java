@@ -58,6 +58,9 @@ class PutOrderTest {
             for (int size : List.of(1, 1_000_000)) {
                 ZnodeHandle top = client.at("/" + size);
                 byte[] data = new byte[size];
+                ZnodeHandle twice = top.child("twice");
+                assertThat(second(ensemble, twice.put(data).and(twice.set("x")), twice.text()))
+                        .isEqualTo("x");
                 assertThat(second(
                                 ensemble,
                                 top.child("a").put(data),
@@ -167,7 +170,7 @@ class PutOrderTest {
     }
 
     @Test
-    void aReadFollowsWritesThatExceedTheWindow() {
+    void aReadFollowsPutsThatExceedTheWindow() {
         Simulation.peers(1).seed(1).run(ensemble -> {
             ZnodeHandle znode = ensemble.client().at("/a");
             ensemble.await(znode.put(0));
