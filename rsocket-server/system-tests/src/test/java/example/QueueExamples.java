@@ -1,8 +1,8 @@
 package example;
 
-import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.core.znode.CreateMode;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -16,11 +16,11 @@ public final class QueueExamples {
         return SharedQueue.of("/queues/outbox", String.class).process(client, 4, mail -> send.apply(mail.value()));
     }
 
-/** Creates exactly one invoice for each order. */
-public static Flux<String> bill(FluxkeeperClient client) {
-return SharedQueue.of("/queues/orders", String.class).process(client, 4, order -> {
-    order.onCommit(multi -> multi.create("/invoices/no-", order.value(), CreateMode.PERSISTENT_SEQUENTIAL));
-    return Mono.just(order.value());
-});
-}
+    /** Creates exactly one invoice for each order. */
+    public static Flux<String> bill(FluxkeeperClient client) {
+        return SharedQueue.of("/queues/orders", String.class).process(client, 4, order -> {
+            order.onCommit(multi -> multi.create("/invoices/no-", order.value(), CreateMode.PERSISTENT_SEQUENTIAL));
+            return Mono.just(order.value());
+        });
+    }
 }

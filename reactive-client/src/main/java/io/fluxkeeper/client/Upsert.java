@@ -1,20 +1,23 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Sets a znode's data, or creates the znode and its parents, in one conditional transaction. Falls back to separate
+ * Sets a znode's data, or creates the znode and its parents, in one transaction. Below semantics version 7, that is a conditional transaction, which falls back to separate
  * writes if the ensemble is too old for conditions, if the znode is writable but not readable, or if the data is too
  * large to send once per branch.
  */
@@ -28,12 +31,18 @@ final class Upsert {
     /** Requests up to this size fit the lowest request limit that a peer can have, so they count as equally large. */
     private static final int SMALL_BYTES = 512;
 
+    /** The {@code put} operation does not apply to the system znodes. */
+    private static final ZnodePath SYSTEM = ZnodePath.of("/zookeeper");
+
     private static final Pattern BRANCH = Pattern.compile("^(then|otherwise)\\[0]: ");
 
     /** What a client has learned from its earlier puts. Confined to the client's event loop. */
     private static final class Accepted {
         /** The size of the largest conditional put that succeeded since the last fallback. */
         long bytes;
+
+        /** Whether the ensemble has accepted the {@code put} operation. */
+        boolean operation;
     }
 
     private final FluxkeeperClient client;
@@ -54,19 +63,38 @@ final class Upsert {
             return set();
         }
         int length = data == null ? 0 : data.length;
-        if (length > CONDITIONAL_BYTES_MAX) {
-            return session.inOrder(path, separately());
-        }
+
         long bytes = Math.max(SMALL_BYTES, 2L * length + 3L * path.value().length());
         Accepted accepted = client.attachment(Accepted.class, Accepted::new);
-        Mono<Stat> steps = conditionally()
-                .doOnNext(stat -> accepted.bytes = Math.max(accepted.bytes, bytes))
-                .onErrorResume(Upsert::needsFallback, rejected -> {
-                    accepted.bytes = 0;
-                    return separately();
-                })
+        Mono<Stat> older = Mono.defer(() -> length > CONDITIONAL_BYTES_MAX
+                ? separately()
+                : conditionally()
+                        .doOnNext(stat -> accepted.bytes = Math.max(accepted.bytes, bytes))
+                        .onErrorResume(Upsert::needsFallback, rejected -> {
+                            accepted.bytes = 0;
+                            return separately();
+                        }));
+        boolean eligible = !SYSTEM.contains(path) && path.value().length() <= RecipeOperation.PATH_CHARACTERS_MAX;
+        Fallback fallback = Fallback.of(client);
+        return Mono.defer(() -> eligible && !fallback.isNeeded()
+                        ? session.inOrder(path, () -> accepted.operation, asOperation(accepted, fallback, older))
+                        : session.inOrder(
+                                path, () -> length <= CONDITIONAL_BYTES_MAX && bytes <= accepted.bytes, older))
                 .onErrorMap(RefusedException.class, Upsert::withoutBranch);
-        return session.inOrder(path, () -> bytes <= accepted.bytes, steps);
+    }
+
+    private Mono<Stat> asOperation(Accepted accepted, Fallback fallback, Mono<Stat> older) {
+        return client.multi()
+                .addAll(List.of(new RecipeOperation.Put(path, data)))
+                .run()
+                .map(outcome -> {
+                    accepted.operation = true;
+                    return outcome.stat(0);
+                })
+                .onErrorResume(fallback::isNeededAfter, rejected -> {
+                    accepted.operation = false;
+                    return older;
+                });
     }
 
     private Mono<Stat> conditionally() {

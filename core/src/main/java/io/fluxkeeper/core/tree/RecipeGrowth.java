@@ -54,6 +54,8 @@ public final class RecipeGrowth {
         } else if (operation instanceof RecipeOperation.Finish finish
                 && finish.outcome() == RecipeOperation.Disposition.FAIL) {
             return reason(QueueLayout.of(path), Objects.requireNonNullElse(finish.reason(), ""));
+        } else if (operation instanceof RecipeOperation.Put put) {
+            return List.of(put.resolved(tree.get(path.value()) != null));
         } else if (operation instanceof RecipeOperation.Add && tree.get(path.value()) == null) {
             return List.of(create(path, NUMBER, CreateMode.PERSISTENT));
         }

@@ -66,7 +66,9 @@ public final class TreePlan {
 
         @Override
         public @Nullable Refused onRecipe(TreePlan plan, RecipeOperation operation) {
-            return plan.recipes().plan(operation);
+            return operation instanceof RecipeOperation.Put put
+                    ? put.resolved(plan.get(put.target()) != null).handledBy(this, plan)
+                    : plan.recipes().plan(operation);
         }
     };
 

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.CompactCodec;
 import io.fluxkeeper.core.protocol.PipelineFormat;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.TraceParent;
 import io.netty.buffer.ByteBuf;
@@ -174,6 +175,10 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
      * too large for a batch without encoding it first.
      */
     private static int dataBytes(ClientRequest request) {
+        if (request instanceof ClientRequest.Multi multi
+                && multi.operations().get(0) instanceof RecipeOperation.Put put) {
+            return put.data() == null ? 0 : put.data().length;
+        }
         byte[] data = request instanceof ClientRequest.SetData set
                 ? set.data()
                 : request instanceof ClientRequest.Create create ? create.data() : null;

@@ -8,26 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes a typed value that other programs may store as plain text or bytes, as {@code put} and the command
- * line do. Text and bytes in the codec's form, as earlier releases stored them in settings, stay readable.
+ * Reads a typed value that other programs may store as plain text or bytes, as {@code put} and the command
+ * line do. Text and bytes in the codec's form, as settings store them, are readable too.
  */
 public record PlainValues<T>(TypedCodec<T> codec) {
-    /**
-     * Writes text and bytes as they are. Uses the codec if the plain form would read as another value, as text in
-     * double quotes would, or if the codec does not write JSON: such a codec may be encrypting.
-     */
-    public byte[] write(T value) {
-        byte[] encoded = codec.write(value);
-        byte[] plain =
-                value instanceof String text ? ZnodeData.text(text) : value instanceof byte[] bytes ? bytes : null;
-        return plain != null && isPlainType() && isJsonString(encoded) && Objects.deepEquals(read(plain), value)
-                ? plain
-                : encoded;
-    }
 
     /** @throws IllegalArgumentException if the data does not match the type */
     public @Nullable T read(byte @Nullable [] data) {

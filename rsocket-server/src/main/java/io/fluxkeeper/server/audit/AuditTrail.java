@@ -147,7 +147,7 @@ public final class AuditTrail {
         for (int i = 0; i < operations.size(); i++) {
             Operation operation = operations.get(i);
             done(
-                    nameOf(operation),
+                    nameOf(applied(operation, reply, i)),
                     pathOf(operation, reply, i),
                     session,
                     failed == null || failed == i ? result(reply) : NOT_APPLIED,
@@ -163,6 +163,13 @@ public final class AuditTrail {
         }
     }
 
+    /** A put is audited as the create or set that it amounted to; a rejected one as a set. */
+    private static Operation applied(Operation operation, ServerReply reply, int index) {
+        return operation instanceof RecipeOperation.Put put
+                ? put.resolved(!(resultOf(reply, index) instanceof OperationResult.Created))
+                : operation;
+    }
+
     private static String nameOf(Operation operation) {
         return String.valueOf(operation.handledBy(NAMES, operation));
     }
@@ -174,12 +181,16 @@ public final class AuditTrail {
         if (reply instanceof ServerReply.Created created) {
             return created.path().value();
         }
+        return resultOf(reply, index) instanceof OperationResult.Created created
+                ? created.path().value()
+                : operation.target();
+    }
+
+    private static @Nullable OperationResult resultOf(ServerReply reply, int index) {
         List<OperationResult> results = reply instanceof ServerReply.MultiDone done
                 ? done.results()
                 : reply instanceof ServerReply.Chosen chosen ? chosen.results() : List.of();
-        return index < results.size() && results.get(index) instanceof OperationResult.Created created
-                ? created.path().value()
-                : operation.target();
+        return index < results.size() ? results.get(index) : null;
     }
 
     private static String result(ServerReply reply) {

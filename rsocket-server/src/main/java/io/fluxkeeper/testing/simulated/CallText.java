@@ -57,6 +57,8 @@ final class CallText {
         } else if (operation instanceof Operation.SetData set) {
             return "sets " + set.path() + " to " + ZnodeData.describe(set.data())
                     + (set.version() == Operation.ANY_VERSION ? "" : " if at version " + set.version());
+        } else if (operation instanceof RecipeOperation.Put put) {
+            return operation(put.resolved(true));
         } else if (operation instanceof RecipeOperation recipe) {
             return "calls " + recipe.name() + " on " + recipe.path()
                     + (recipe instanceof RecipeOperation.Finish finish

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = RecipeOperation.Join.class, name = "join"),
     @JsonSubTypes.Type(value = RecipeOperation.Finish.class, name = "finish"),
     @JsonSubTypes.Type(value = RecipeOperation.Leave.class, name = "leave"),
-    @JsonSubTypes.Type(value = RecipeOperation.Add.class, name = "add")
+    @JsonSubTypes.Type(value = RecipeOperation.Add.class, name = "add"),
+    @JsonSubTypes.Type(value = RecipeOperation.Put.class, name = "put")
 })
 public sealed interface Operation
         permits Operation.Create,

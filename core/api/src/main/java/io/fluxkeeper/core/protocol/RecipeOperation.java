@@ -5,13 +5,16 @@ import static io.fluxkeeper.core.protocol.RecipeArguments.requireRange;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation on a lock, queue or counter, which the service expands into changes of znodes. These operations occur in
+ * An operation on a lock, queue, counter or value, which the service expands into changes of znodes. These operations occur in
  * a multi or a conditional transaction, and require {@link io.fluxkeeper.core.SemanticsVersion#RECIPES}.
  *
  * <p>A <em>token</em> is the zxid of the transaction that created a contender, consumer or claim.
@@ -39,7 +42,7 @@ public sealed interface RecipeOperation extends Operation {
 
     /** Whether the operation creates or deletes ephemeral znodes of the writer. */
     default boolean needsSession() {
-        return !(this instanceof Held || this instanceof Enqueue || this instanceof Add);
+        return !(this instanceof Held || this instanceof Enqueue || this instanceof Add || this instanceof Put);
     }
 
     @Override
@@ -278,6 +281,31 @@ public sealed interface RecipeOperation extends Operation {
         @Override
         public Add at(ZnodePath other) {
             return new Add(other, amount);
+        }
+
+        @Override
+        public int permission() {
+            return Acl.WRITE;
+        }
+    }
+
+    /** Sets a znode's data, or creates the znode and its parents. The result and the permissions are those of the set or create. */
+    record Put(ZnodePath path, byte @Nullable [] data) implements RecipeOperation {
+        public Put {
+            require(path, "path");
+        }
+
+        /** Returns the operation that this put amounts to. */
+        public Operation resolved(boolean exists) {
+            return exists
+                    ? new Operation.SetData(path, data, ANY_VERSION)
+                    : new Operation.Create(
+                            path.value(), data, CreateMode.PERSISTENT, null, null, Set.of(CreateOption.PARENTS));
+        }
+
+        @Override
+        public Put at(ZnodePath other) {
+            return new Put(other, data);
         }
 
         @Override

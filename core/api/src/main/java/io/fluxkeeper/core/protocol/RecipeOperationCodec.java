@@ -27,6 +27,7 @@ final class RecipeOperationCodec {
     private static final int FINISH = 15;
     private static final int LEAVE = 16;
     private static final int ADD = 17;
+    private static final int PUT = 18;
 
     // A value is encoded as its index in these lists.
     private static final List<LockKind> KINDS = List.of(LockKind.EXCLUSIVE, LockKind.SHARED, LockKind.PERMIT);
@@ -60,6 +61,8 @@ final class RecipeOperationCodec {
             for (ClaimId claim : leave.keep()) {
                 out.writeString(claim.element()).writeLong(claim.token().value());
             }
+        } else if (operation instanceof RecipeOperation.Put put) {
+            head(out, PUT, put).writeBytes(put.data());
         } else {
             head(out, ADD, operation).writeLong(((Add) operation).amount());
         }
@@ -86,6 +89,7 @@ final class RecipeOperationCodec {
                         in.readLong(),
                         in.readNullableString());
             case LEAVE -> new Leave(path(in), token(in), claims(in));
+            case PUT -> new RecipeOperation.Put(path(in), in.readNullableBytes());
             case ADD -> new Add(path(in), in.readLong());
             default -> throw new UnknownFormatException("operation kind " + kind + " is unknown");
         };

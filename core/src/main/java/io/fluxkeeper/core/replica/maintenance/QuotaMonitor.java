@@ -65,8 +65,7 @@ public final class QuotaMonitor implements ReplicaProcessor {
     public void executed(Applied applied) {
         if (applied.reply() instanceof Refused refused
                 && refused.code() == ErrorCode.QUOTA_EXCEEDED
-&& refused.expected() == null // a full queue has the same code, with its capacity
-
+                && refused.expected() == null // a full queue has the same code, with its capacity
                 && refused.path() != null
                 && context.isLeading()) {
             Quotas.Quota quota = context.state.tree().quotas().findByRejection(refused.path(), refused.message());

@@ -15,14 +15,13 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
 /** Tells this peer's contenders that they hold their locks, in the batch that frees the last of them. */
 final class LockGrants {
     /** @param number the sequence number of the contender's first node at that lock */
-private record Waiter(Contender contender, RecipeRequest.Target lock, int number) {}
+    private record Waiter(Contender contender, RecipeRequest.Target lock, int number) {}
 
     private final ReplicaContext context;
     private final RecipeStreams streams;
@@ -67,15 +66,17 @@ private record Waiter(Contender contender, RecipeRequest.Target lock, int number
         changed.clear();
     }
 
-    private boolean isGranted(Waiter waiter) { return index().isGranted(waiter.lock, waiter.number); }
+    private boolean isGranted(Waiter waiter) {
+        return index().isGranted(waiter.lock, waiter.number);
+    }
 
-private LockIndex index() {
+    private LockIndex index() {
         return context.state.tree().locks();
     }
 
     private final class Contender extends RecipeStream {
         private final List<RecipeRequest.Target> locks;
-private final List<Waiter> places = new ArrayList<>(1);
+        private final List<Waiter> places = new ArrayList<>(1);
 
         /** The number of locks that are not granted yet. */
         private int awaited;
@@ -95,23 +96,30 @@ private final List<Waiter> places = new ArrayList<>(1);
             List<ZnodePath> found = new ArrayList<>(1);
             for (RecipeRequest.Target lock : locks) {
                 int before = found.size();
-LockNodeName first = null;
-for (String path : index().nodes(lock.path(), token)) {
-LockNodeName node = LockNodeName.of(path);
-// A request that resumes with another kind than its znodes have must not be granted by that kind's rule.
-if (node != null && node.kind() == lock.kind()) {
-found.add(new ZnodePath(path));
-first = first == null || node.isBefore(first) ? node : first;
-}
-}
-if (first == null || found.size() - before != lock.permits()) { return List.of(); }
-places.add(new Waiter(this, lock, first.number()));
+                LockNodeName first = null;
+                for (String path : index().nodes(lock.path(), token)) {
+                    LockNodeName node = LockNodeName.of(path);
+                    // A request that resumes with another kind than its znodes have must not be granted by that kind's
+                    // rule.
+                    if (node != null && node.kind() == lock.kind()) {
+                        found.add(new ZnodePath(path));
+                        first = first == null || node.isBefore(first) ? node : first;
+                    }
+                }
+                if (first == null || found.size() - before != lock.permits()) {
+                    return List.of();
+                }
+                places.add(new Waiter(this, lock, first.number()));
             }
             return found;
         }
 
         @Override
-        void start() { for (Waiter place : places) { if (!isGranted(place)) { waiters.computeIfAbsent(place.lock.path().value(), first -> new TreeMap<>()).put(token, place);
+        void start() {
+            for (Waiter place : places) {
+                if (!isGranted(place)) {
+                    waiters.computeIfAbsent(place.lock.path().value(), first -> new TreeMap<>())
+                            .put(token, place);
                     awaited++;
                 }
             }

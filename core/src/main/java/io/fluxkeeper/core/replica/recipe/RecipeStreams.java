@@ -77,11 +77,15 @@ public final class RecipeStreams implements ReplicaProcessor {
     }
 
     /** The number of streams, which count as watches. */
-public int size() { return byId.size(); }
+    public int size() {
+        return byId.size();
+    }
 
-public int sizeOf(long connection) { return byConnection.getOrDefault(connection, Set.of()).size(); }
+    public int sizeOf(long connection) {
+        return byConnection.getOrDefault(connection, Set.of()).size();
+    }
 
-public void subscribe(ReplicaInput.Subscribed input, RecipeRequest request) {
+    public void subscribe(ReplicaInput.Subscribed input, RecipeRequest request) {
         Refused refused = check(input, request);
         if (refused != null) {
             output.end(input.subscription(), refused);

@@ -13,12 +13,12 @@ public final class RecipeChecks {
     /** Returns why the operation is invalid; null if it is valid. */
     public static @Nullable String violation(RecipeOperation operation) {
         if (SYSTEM.contains(operation.path())) {
-            return "a lock, queue or counter must not be at or below " + SYSTEM;
+            return "the path of the operation '" + operation.name() + "' must not be at or below " + SYSTEM;
         }
         int length = operation.target().length();
         if (length > RecipeOperation.PATH_CHARACTERS_MAX && !(operation instanceof RecipeOperation.Held)) {
-            return "the path of a lock, queue or counter must have at most " + RecipeOperation.PATH_CHARACTERS_MAX
-                    + " characters, not " + length;
+            return "the path of the operation '" + operation.name() + "' must have at most "
+                    + RecipeOperation.PATH_CHARACTERS_MAX + " characters, not " + length;
         }
         byte[] data = operation instanceof RecipeOperation.Lock lock ? lock.data() : null;
         return data != null && data.length > RecipeOperation.Lock.DATA_BYTES_MAX

@@ -16,7 +16,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
         if (value == null) {
             throw new IllegalArgumentException("the value of the setting " + path + " must not be null");
         }
-        return new PlainValues<>(codec).write(value);
+        return codec.write(value); // also for text, because settings of older releases read only the codec's form
     }
 
     /** Encodes the changed value, preserving any stored JSON fields that {@code T} does not declare. */

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.Handover;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -258,9 +259,9 @@ final class Acquisition implements Subscription {
             }
             ended = true;
         }
+        Handover.emit(actual, lease, () -> OwnZnodes.inBackground(lease.release()));
         timeout.dispose();
         waiting.dispose();
-        actual.onNext(lease);
         actual.onComplete();
     }
 

@@ -74,8 +74,7 @@ public final class DistributedLock {
     }
 
     /**
-     * Acquires the lock, which the caller must release. Set a timeout in the {@link LockSpec}, not with Reactor's
-     * {@code timeout} operator. The operator leaks the lock if it fires just as the lock is granted.
+     * Acquires the lock, which the caller must release. A timeout in the {@link LockSpec} says why the lock was not acquired; Reactor's {@code timeout} operator works too.
      */
     public Mono<Lease> acquire(FluxkeeperClient client) {
         return Mono.defer(() -> {

@@ -12,16 +12,13 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /** Adds and moves queue elements with ordinary reads and writes; see {@link Fallback}. */
 final class AssembledQueue {
-    
 
     private AssembledQueue() {}
 
@@ -31,13 +28,13 @@ final class AssembledQueue {
                 .then();
     }
 
-    
-    static Mono<Void> enqueue(FluxkeeperClient client, RecipeOperation.Enqueue put, PutOrder.Ticket ticket, IntFunction<Throwable> full) {
+    static Mono<Void> enqueue(
+            FluxkeeperClient client, RecipeOperation.Enqueue put, PutOrder.Ticket ticket, IntFunction<Throwable> full) {
         QueueLayout queue = QueueLayout.of(put.path());
         ZnodePath directory = put.delayMillis() == 0 ? queue.ready() : queue.delayed();
         String plain = ElementName.prefix(put.priority());
         String prefix = put.delayMillis() == 0 ? plain : ElementName.delayed(nowMillis() + put.delayMillis(), plain);
-        
+
         return prepare(client, queue)
                 .then(Mono.zip(
                         Mono.zip(
@@ -54,8 +51,7 @@ final class AssembledQueue {
                 .concatMap(created -> created.path().name().startsWith(prefix + "-")
                         ? useLongNumbers(client, directory)
                         : Mono.empty())
-                .then()
-                ;
+                .then();
     }
 
     /** Moves a due element to the ready ones. Does nothing if another consumer was faster. */

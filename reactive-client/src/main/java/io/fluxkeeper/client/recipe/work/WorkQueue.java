@@ -35,12 +35,17 @@ public final class WorkQueue {
                 .then()
                 .onErrorMap(
                         RefusedException.class,
-                        refused -> refused.code() == ErrorCode.QUOTA_EXCEEDED && refused.refused().expected() != null
+                        refused -> refused.code() == ErrorCode.QUOTA_EXCEEDED
+                                        && refused.refused().expected() != null
                                 ? full.apply(Objects.requireNonNullElse(
                                                 refused.refused().actual(), 0L)
                                         .intValue())
                                 : refused);
-        return Mono.using(() -> PutOrder.next(client), ticket -> Fallback.of(client).choose(operation, () -> AssembledQueue.enqueue(client, put, ticket, full)), PutOrder.Ticket::close);
+        return Mono.using(
+                () -> PutOrder.next(client),
+                ticket ->
+                        Fallback.of(client).choose(operation, () -> AssembledQueue.enqueue(client, put, ticket, full)),
+                PutOrder.Ticket::close);
     }
 
     /** Counts the elements that are ready, claimed or delayed. */

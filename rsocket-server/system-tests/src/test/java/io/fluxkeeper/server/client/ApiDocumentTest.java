@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.client;
 
-import io.fluxkeeper.core.Zxid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.CompactCodec;
@@ -248,9 +248,10 @@ class ApiDocumentTest {
     private static void answerAsDocumented(ScriptedMailbox mailbox, ApiDocument.Example example) {
         AtomicInteger asked = new AtomicInteger();
         mailbox.script((input, out) -> {
-            if (input instanceof ReplicaInput.Requested write && example.answers().get(0).kind().equals("item")) {
-out.reply(write.handle(), new ServerReply.MultiDone(Zxid.ZERO, List.of()));
-} else if (input instanceof ReplicaInput.Requested requested) {
+            if (input instanceof ReplicaInput.Requested write
+                    && example.answers().get(0).kind().equals("item")) {
+                out.reply(write.handle(), new ServerReply.MultiDone(Zxid.ZERO, List.of()));
+            } else if (input instanceof ReplicaInput.Requested requested) {
                 ApiDocument.Block answer = example.request().route().equals(PipelineFormat.ROUTE)
                         ? entry(example.answers().get(0), asked.getAndIncrement())
                         : example.answers().get(0);
@@ -288,7 +289,8 @@ out.reply(write.handle(), new ServerReply.MultiDone(Zxid.ZERO, List.of()));
                         "\"stat\": {\"czxid\": 1, \"mzxid\": 1, \"ephemeralOwner\": 0, \"pzxid\": 1}")
                 .replace("\"code\": \"<*>\"", "\"code\": \"SESSION_EXPIRED\"")
                 .replace("\"<session>\"", "\"77\"")
-                .replaceAll("<node>|<next>", "/x").replace("\"<password>\"", "\"AAAA\"")
+                .replaceAll("<node>|<next>", "/x")
+                .replace("\"<password>\"", "\"AAAA\"")
                 .replace("\"path\": \"<*>\"", "\"path\": \"/x\"")
                 .replaceAll("\"(message|version|role|address)\": \"<\\*>\"", "\"$1\": \"x\"")
                 .replaceAll("\"<(\\w+|\\*)>\"", "3");

@@ -1,52 +1,52 @@
 package io.fluxkeeper.testing.simulated;
 
-import io.fluxkeeper.core.consensus.Algorithm;
-import java.util.ArrayList;
-import io.fluxkeeper.client.recipe.barrier.Barrier;
-import java.util.function.BooleanSupplier;
-import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.client.recipe.queue.Delivery;
-import io.fluxkeeper.client.recipe.lock.DistributedLock;
-import java.time.Duration;
-import io.fluxkeeper.client.recipe.leader.Election;
-import io.fluxkeeper.client.recipe.lock.Fence;
-import reactor.core.publisher.Flux;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.member.Group;
-import java.util.stream.IntStream;
-import io.fluxkeeper.client.recipe.barrier.Latch;
-import io.fluxkeeper.client.recipe.lock.LeaseLostException;
-import java.util.List;
-import io.fluxkeeper.client.recipe.lock.LockSpec;
-import java.util.stream.LongStream;
-import java.util.Map;
-import reactor.core.publisher.Mono;
 import io.fluxkeeper.client.OutcomeUnknownException;
-import io.fluxkeeper.client.recipe.partition.Partitions;
-import java.util.function.Predicate;
-import org.reactivestreams.Publisher;
-import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.Znode;
+import io.fluxkeeper.client.recipe.barrier.Barrier;
+import io.fluxkeeper.client.recipe.barrier.Latch;
+import io.fluxkeeper.client.recipe.config.Counter;
+import io.fluxkeeper.client.recipe.config.Setting;
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.recipe.lock.LeaseLostException;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.member.Group;
+import io.fluxkeeper.client.recipe.member.Membership;
 import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
-import io.fluxkeeper.client.SessionExpiredException;
-import io.fluxkeeper.core.SessionId;
-import java.util.Set;
-import io.fluxkeeper.client.recipe.config.Setting;
+import io.fluxkeeper.client.recipe.partition.Partitions;
+import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.queue.Delivery;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
-import java.util.function.Supplier;
 import io.fluxkeeper.client.recipe.task.Task;
 import io.fluxkeeper.client.recipe.task.TaskOutcome;
 import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.znode.CreateMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.fluxkeeper.client.recipe.partition.Worker;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofSeconds;
-
-import io.fluxkeeper.client.Znode;
-import io.fluxkeeper.client.recipe.config.Counter;
-import io.fluxkeeper.client.recipe.member.Membership;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Runs all recipes at once in three processes, whose work fails, hangs and is cancelled at random, while replies are
@@ -54,189 +54,309 @@ import io.fluxkeeper.client.recipe.member.Membership;
  * is busy, and finally stops the recipes while their sessions live on.
  */
 public final class RecipeChaos {
-static final String NOTHING_LOST = "nothing lost";
-static final String NOTHING_LEFT = "nothing left behind";
-static final String NO_IDLE_WORKER = "no idle worker beside waiting work";
+    static final String NOTHING_LOST = "nothing lost";
+    static final String NOTHING_LEFT = "nothing left behind";
+    static final String NO_IDLE_WORKER = "no idle worker beside waiting work";
 
-private static final List<String> NAMES = List.of("a", "b", "c");
-private static final int SLOTS = 2;
-private static final int ALL_SLOTS = SLOTS * NAMES.size();
-private static final int TASKS = 24;
-private static final int PARTITIONS = 4;
-private static final int WHOLE = OwnerChecks.WHOLE;
-private static final Duration TROUBLE = ofSeconds(10);
-private static final Duration PATIENCE = ofSeconds(60);
+    private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final int SLOTS = 2;
+    private static final int ALL_SLOTS = SLOTS * NAMES.size();
+    private static final int TASKS = 24;
+    private static final int PARTITIONS = 4;
+    private static final int WHOLE = OwnerChecks.WHOLE;
+    private static final Duration TROUBLE = ofSeconds(10);
+    private static final Duration PATIENCE = ofSeconds(60);
 
-private enum Phase { TROUBLE, FINISH, HANG }
+    private enum Phase {
+        TROUBLE,
+        FINISH,
+        HANG
+    }
 
-private static final class WorkFailure extends RuntimeException {
-private static final long serialVersionUID = 1L;
-}
+    private static final class WorkFailure extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
 
-private final SimulatedEnsemble ensemble;
-private final OwnerChecks owners;
-private final FluxkeeperClient observer;
-private final Map<String, SimulatedProcess> processes = new TreeMap<>();
-private final SharedQueue<String> queue = SharedQueue.of("/queue", String.class).attempts(3).retryDelay(ofMillis(100));
-private final Tasks<Integer, Integer> squares = run("/squares").attempts(2).timeLimit(ofSeconds(2));
-private final Counter counter = Counter.of("/counter");
-private final Setting<Integer> level = Setting.of("/level", Integer.class);
-private final Set<String> acknowledgedPuts = new TreeSet<>();
-private final List<Long> counted = new ArrayList<>();
-private final List<Integer> levels = new ArrayList<>();
-private final Set<String> met = new TreeSet<>();
-private int puts;
-private Phase phase = Phase.TROUBLE;
-private boolean stopped;
+    private final SimulatedEnsemble ensemble;
+    private final OwnerChecks owners;
+    private final FluxkeeperClient observer;
+    private final Map<String, SimulatedProcess> processes = new TreeMap<>();
+    private final SharedQueue<String> queue =
+            SharedQueue.of("/queue", String.class).attempts(3).retryDelay(ofMillis(100));
+    private final Tasks<Integer, Integer> squares = run("/squares").attempts(2).timeLimit(ofSeconds(2));
+    private final Counter counter = Counter.of("/counter");
+    private final Setting<Integer> level = Setting.of("/level", Integer.class);
+    private final Set<String> acknowledgedPuts = new TreeSet<>();
+    private final List<Long> counted = new ArrayList<>();
+    private final List<Integer> levels = new ArrayList<>();
+    private final Set<String> met = new TreeSet<>();
+    private int puts;
+    private Phase phase = Phase.TROUBLE;
+    private boolean stopped;
 
-private RecipeChaos(SimulatedEnsemble ensemble) { this.ensemble = ensemble; this.owners = new OwnerChecks(ensemble); this.observer = ensemble.client(); }
+    private RecipeChaos(SimulatedEnsemble ensemble) {
+        this.ensemble = ensemble;
+        this.owners = new OwnerChecks(ensemble);
+        this.observer = ensemble.client();
+    }
 
-/** Odd seeds use Zab, and even ones Multi-Paxos. */
-public static void run(int semanticsVersion, int seeds) {
-Long replayed = Long.getLong(Simulation.SEED_PROPERTY);
-(replayed == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(replayed)).forEach(seed ->
-Simulation.peers(3).consensus(seed % 2 == 1 ? Algorithm.ZAB : Algorithm.MULTI_PAXOS).semanticsVersion(semanticsVersion).seed(seed).run(ensemble -> new RecipeChaos(ensemble).play(semanticsVersion)));
-}
+    /** Odd seeds use Zab, and even ones Multi-Paxos. */
+    public static void run(int semanticsVersion, int seeds) {
+        Long replayed = Long.getLong(Simulation.SEED_PROPERTY);
+        (replayed == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(replayed))
+                .forEach(seed -> Simulation.peers(3)
+                        .consensus(seed % 2 == 1 ? Algorithm.ZAB : Algorithm.MULTI_PAXOS)
+                        .semanticsVersion(semanticsVersion)
+                        .seed(seed)
+                        .run(ensemble -> new RecipeChaos(ensemble).play(semanticsVersion)));
+    }
 
-private static Tasks<Integer, Integer> run(String path) { return Tasks.of(path, Integer.class, Integer.class).retryDelay(ofMillis(100)); }
+    private static Tasks<Integer, Integer> run(String path) {
+        return Tasks.of(path, Integer.class, Integer.class).retryDelay(ofMillis(100));
+    }
 
-private void play(int semanticsVersion) {
-ensemble.await(observer.at("/done").put(null).then(squares.submit(observer, IntStream.range(0, TASKS).boxed().toList())));
-NAMES.forEach(name -> processes.put(name, ensemble.start(name, client -> new Program(name, client).all())));
-ensemble.troubleFor(TROUBLE);
-phase = Phase.FINISH;
-ensemble.runFor(ofSeconds(8));
-checkNothingIsLost();
-phase = Phase.HANG;
-checkEveryWorkerIsBusy();
-stopped = true;
-ensemble.runUntil(() -> processes.values().stream().allMatch(SimulatedProcess::isDone));
-// On an older ensemble, a killed client cannot delete its lock directories.
-Predicate<Znode> unusedPath = znode -> semanticsVersion >= SemanticsVersion.RECIPES && znode.path().value().startsWith("/locks/");
-expect(NOTHING_LEFT, List.of(), () -> ensemble.await(observer.at("/").subtree().filter(unusedPath.or(znode -> !znode.stat().ephemeralOwner().equals(SessionId.NONE))).map(Znode::path).collectList()));
-assertThat(owners.rejectedFences()).isPositive();
-}
+    private void play(int semanticsVersion) {
+        ensemble.await(observer.at("/done")
+                .put(null)
+                .then(squares.submit(observer, IntStream.range(0, TASKS).boxed().toList())));
+        NAMES.forEach(name -> processes.put(name, ensemble.start(name, client -> new Program(name, client).all())));
+        ensemble.troubleFor(TROUBLE);
+        phase = Phase.FINISH;
+        ensemble.runFor(ofSeconds(8));
+        checkNothingIsLost();
+        phase = Phase.HANG;
+        checkEveryWorkerIsBusy();
+        stopped = true;
+        ensemble.runUntil(() -> processes.values().stream().allMatch(SimulatedProcess::isDone));
+        // On an older ensemble, a killed client cannot delete its lock directories.
+        Predicate<Znode> unusedPath = znode -> semanticsVersion >= SemanticsVersion.RECIPES
+                && znode.path().value().startsWith("/locks/");
+        expect(
+                NOTHING_LEFT,
+                List.of(),
+                () -> ensemble.await(observer.at("/")
+                        .subtree()
+                        .filter(unusedPath.or(
+                                znode -> !znode.stat().ephemeralOwner().equals(SessionId.NONE)))
+                        .map(Znode::path)
+                        .collectList()));
+        assertThat(owners.rejectedFences()).isPositive();
+    }
 
-private void checkNothingIsLost() {
-expect(NO_IDLE_WORKER, 0, () -> ensemble.await(queue.size(observer)));
-expect(NO_IDLE_WORKER, true, () -> ensemble.await(squares.progress(observer).next()).isOver());
-expect(NO_IDLE_WORKER, NAMES.size(), met::size);
-List<String> ended = new ArrayList<>(ensemble.await(observer.at("/done").children().map(Znode::text).collectList()));
-ended.addAll(ensemble.await(queue.failed(observer).map(failed -> failed.text().replace("\"", "").strip()).collectList()));
-for (TaskOutcome<Integer> outcome : ensemble.await(squares.outcomes(observer).collectList())) {
-if (outcome.failure() == null) { assertThat(outcome.result()).as(NOTHING_LOST).isEqualTo(outcome.number() * outcome.number());
-} else {
-assertThat(outcome.failure()).as(NOTHING_LOST).containsAnyOf("WorkFailure", "time limit");
-ended.add("task " + outcome.number());
-}
-}
-assertThat(ended).as(NOTHING_LOST).doesNotHaveDuplicates().containsAll(acknowledgedPuts).containsAll(IntStream.range(0, TASKS).mapToObj(task -> "task " + task).toList());
-assertThat(counted).as(NOTHING_LOST).doesNotHaveDuplicates();
-assertThat(levels).as(NOTHING_LOST).doesNotHaveDuplicates();
-assertThat(ensemble.await(counter.get(observer))).as(NOTHING_LOST).isBetween((long) counted.size(), (long) puts);
-}
+    private void checkNothingIsLost() {
+        expect(NO_IDLE_WORKER, 0, () -> ensemble.await(queue.size(observer)));
+        expect(
+                NO_IDLE_WORKER,
+                true,
+                () -> ensemble.await(squares.progress(observer).next()).isOver());
+        expect(NO_IDLE_WORKER, NAMES.size(), met::size);
+        List<String> ended = new ArrayList<>(
+                ensemble.await(observer.at("/done").children().map(Znode::text).collectList()));
+        ended.addAll(ensemble.await(queue.failed(observer)
+                .map(failed -> failed.text().replace("\"", "").strip())
+                .collectList()));
+        for (TaskOutcome<Integer> outcome :
+                ensemble.await(squares.outcomes(observer).collectList())) {
+            if (outcome.failure() == null) {
+                assertThat(outcome.result()).as(NOTHING_LOST).isEqualTo(outcome.number() * outcome.number());
+            } else {
+                assertThat(outcome.failure()).as(NOTHING_LOST).containsAnyOf("WorkFailure", "time limit");
+                ended.add("task " + outcome.number());
+            }
+        }
+        assertThat(ended)
+                .as(NOTHING_LOST)
+                .doesNotHaveDuplicates()
+                .containsAll(acknowledgedPuts)
+                .containsAll(IntStream.range(0, TASKS)
+                        .mapToObj(task -> "task " + task)
+                        .toList());
+        assertThat(counted).as(NOTHING_LOST).doesNotHaveDuplicates();
+        assertThat(levels).as(NOTHING_LOST).doesNotHaveDuplicates();
+        assertThat(ensemble.await(counter.get(observer))).as(NOTHING_LOST).isBetween((long) counted.size(), (long)
+                puts);
+    }
 
-private void checkEveryWorkerIsBusy() {
-ensemble.await(Flux.range(0, ALL_SLOTS + 1).concatMap(n -> queue.put(observer, "hanging " + n)).then());
-ensemble.await(run("/hanging").submit(observer, IntStream.rangeClosed(0, ALL_SLOTS).boxed().toList()));
-expect(NO_IDLE_WORKER, ALL_SLOTS * WHOLE, () -> owners.weightOn("hanging "));
-expect(NO_IDLE_WORKER, ALL_SLOTS * WHOLE, () -> owners.weightOn("late task "));
-expect(NO_IDLE_WORKER, PARTITIONS * WHOLE, () -> owners.weightOn("partition "));
-expect(NO_IDLE_WORKER, WHOLE, () -> owners.weightOn("the permits"));
-expect(NO_IDLE_WORKER, WHOLE, () -> owners.weightOn("the office"));
-expect(NO_IDLE_WORKER, true, () -> owners.weightOn("the lock") > 0);
-expect(NOTHING_LOST, NAMES.size(), () -> ensemble.await(Group.of("/group").members(observer).next()).size());
-expect(NOTHING_LOST, NAMES.size(), () -> ensemble.await(ServiceDirectory.of("/services").instances(observer, "shop").next()).size());
-}
+    private void checkEveryWorkerIsBusy() {
+        ensemble.await(Flux.range(0, ALL_SLOTS + 1)
+                .concatMap(n -> queue.put(observer, "hanging " + n))
+                .then());
+        ensemble.await(run("/hanging")
+                .submit(observer, IntStream.rangeClosed(0, ALL_SLOTS).boxed().toList()));
+        expect(NO_IDLE_WORKER, ALL_SLOTS * WHOLE, () -> owners.weightOn("hanging "));
+        expect(NO_IDLE_WORKER, ALL_SLOTS * WHOLE, () -> owners.weightOn("late task "));
+        expect(NO_IDLE_WORKER, PARTITIONS * WHOLE, () -> owners.weightOn("partition "));
+        expect(NO_IDLE_WORKER, WHOLE, () -> owners.weightOn("the permits"));
+        expect(NO_IDLE_WORKER, WHOLE, () -> owners.weightOn("the office"));
+        expect(NO_IDLE_WORKER, true, () -> owners.weightOn("the lock") > 0);
+        expect(
+                NOTHING_LOST,
+                NAMES.size(),
+                () -> ensemble.await(Group.of("/group").members(observer).next())
+                        .size());
+        expect(
+                NOTHING_LOST,
+                NAMES.size(),
+                () -> ensemble.await(ServiceDirectory.of("/services")
+                                .instances(observer, "shop")
+                                .next())
+                        .size());
+    }
 
-private <T> void expect(String check, T expected, Supplier<T> actual) {
-owners.verify();
-for (long waited = 0; waited < PATIENCE.toSeconds() && !expected.equals(actual.get()); waited++) { ensemble.runFor(ofSeconds(1)); }
-owners.verify();
-assertThat(actual.get()).as(check).isEqualTo(expected);
-}
+    private <T> void expect(String check, T expected, Supplier<T> actual) {
+        owners.verify();
+        for (long waited = 0; waited < PATIENCE.toSeconds() && !expected.equals(actual.get()); waited++) {
+            ensemble.runFor(ofSeconds(1));
+        }
+        owners.verify();
+        assertThat(actual.get()).as(check).isEqualTo(expected);
+    }
 
-private Mono<Long> pause(int millisMax) { return Mono.defer(() -> Mono.delay(ofMillis(ensemble.random().nextInt(millisMax)))); }
+    private Mono<Long> pause(int millisMax) {
+        return Mono.defer(() -> Mono.delay(ofMillis(ensemble.random().nextInt(millisMax))));
+    }
 
-/** Polls, so that the signal arrives in the subscriber's own process. */
-private Mono<Long> once(BooleanSupplier condition) { return Mono.delay(ofMillis(250)).repeat().filter(tick -> condition.getAsBoolean()).next(); }
+    /** Polls, so that the signal arrives in the subscriber's own process. */
+    private Mono<Long> once(BooleanSupplier condition) {
+        return Mono.delay(ofMillis(250))
+                .repeat()
+                .filter(tick -> condition.getAsBoolean())
+                .next();
+    }
 
-private Mono<Long> work() {
-return Mono.defer(() -> switch (phase) {
-case HANG -> Mono.never();
-case FINISH -> pause(1_000);
-case TROUBLE -> switch (ensemble.random().nextInt(8)) {
-case 0 -> once(() -> phase != Phase.TROUBLE);
-case 1, 2 -> pause(300).then(Mono.error(WorkFailure::new));
-case 3 -> Mono.just(0L);
-default -> pause(600);
-};
-});
-}
+    private Mono<Long> work() {
+        return Mono.defer(() -> switch (phase) {
+            case HANG -> Mono.never();
+            case FINISH -> pause(1_000);
+            case TROUBLE ->
+                switch (ensemble.random().nextInt(8)) {
+                    case 0 -> once(() -> phase != Phase.TROUBLE);
+                    case 1, 2 -> pause(300).then(Mono.error(WorkFailure::new));
+                    case 3 -> Mono.just(0L);
+                    default -> pause(600);
+                };
+        });
+    }
 
-/** Runs a recipe again whenever it ends, and cancels it at a random moment, often while its first request is in flight. */
-private Flux<?> restlessly(Supplier<Publisher<?>> recipe) {
-Mono<Long> cancellation = Mono.defer(() -> pause(ensemble.random().nextBoolean() ? 20 : 5_000)).filter(due -> phase == Phase.TROUBLE).switchIfEmpty(Mono.never());
-return Flux.defer(() -> Flux.from(recipe.get())).takeUntilOther(cancellation)
-.onErrorComplete(failure -> failure instanceof WorkFailure || failure instanceof LeaseLostException).then(pause(100)).repeat();
-}
+    /** Runs a recipe again whenever it ends, and cancels it at a random moment, often while its first request is in flight. */
+    private Flux<?> restlessly(Supplier<Publisher<?>> recipe) {
+        Mono<Long> cancellation = Mono.defer(() -> pause(ensemble.random().nextBoolean() ? 20 : 5_000))
+                .filter(due -> phase == Phase.TROUBLE)
+                .switchIfEmpty(Mono.never());
+        return Flux.defer(() -> Flux.from(recipe.get()))
+                .takeUntilOther(cancellation)
+                .onErrorComplete(failure -> failure instanceof WorkFailure || failure instanceof LeaseLostException)
+                .then(pause(100))
+                .repeat();
+    }
 
-private final class Program {
-private final String name;
-private final FluxkeeperClient client;
-private final Worker worker;
+    private final class Program {
+        private final String name;
+        private final FluxkeeperClient client;
+        private final Worker worker;
 
-Program(String name, FluxkeeperClient client) { this.name = name; this.client = client; this.worker = Worker.named(name).concurrency(SLOTS); }
+        Program(String name, FluxkeeperClient client) {
+            this.name = name;
+            this.client = client;
+            this.worker = Worker.named(name).concurrency(SLOTS);
+        }
 
-Mono<Void> all() {
-boolean writer = name.equals("a");
-return Mono.when(
-restlessly(() -> writer ? lock(LockSpec.exclusive("/locks/x"), "the lock", WHOLE) : lock(LockSpec.shared("/locks/x").and(LockSpec.exclusive("/locks/of/" + name + "/" + ensemble.random().nextInt(100))), "the lock", 1)),
-restlessly(() -> lock(LockSpec.permits("/locks/permits", 1, 2), "the permits", WHOLE / 2)),
-restlessly(() -> Election.of("/locks/office").lead(client, term -> hold("the office", WHOLE, term.fence()))),
-restlessly(() -> Partitions.of("/parts", PARTITIONS).work(client, Worker.named(name), part -> owners.hold(client, loop(), "partition " + part.partition(), WHOLE, part.fence(), Mono.never()))),
-restlessly(() -> queue.process(client, SLOTS, this::element)),
-restlessly(() -> squares.work(client, worker, this::task).then(Mono.never())),
-run("/hanging").work(client, worker, task -> hold("late task " + task.number(), WHOLE, task.fence()).thenReturn(0)),
-restlessly(() -> Flux.usingWhen(Group.of("/group").join(client, name, null), Membership::over, Membership::leave)),
-restlessly(() -> Flux.usingWhen(ServiceDirectory.of("/services").register(client, ServiceInstance.of("shop", name, "127.0.0.1", 80)), Membership::over, Membership::leave)),
-restlessly(this::meet),
-pause(800).then(Mono.defer(this::write)).repeat(() -> phase == Phase.TROUBLE))
-.takeUntilOther(once(() -> stopped));
-}
+        Mono<Void> all() {
+            boolean writer = name.equals("a");
+            return Mono.when(
+                            restlessly(() -> writer
+                                    ? lock(LockSpec.exclusive("/locks/x"), "the lock", WHOLE)
+                                    : lock(
+                                            LockSpec.shared("/locks/x")
+                                                    .and(LockSpec.exclusive("/locks/of/" + name + "/"
+                                                            + ensemble.random().nextInt(100))),
+                                            "the lock",
+                                            1)),
+                            restlessly(() -> lock(LockSpec.permits("/locks/permits", 1, 2), "the permits", WHOLE / 2)),
+                            restlessly(() -> Election.of("/locks/office")
+                                    .lead(client, term -> hold("the office", WHOLE, term.fence()))),
+                            restlessly(() -> Partitions.of("/parts", PARTITIONS)
+                                    .work(
+                                            client,
+                                            Worker.named(name),
+                                            part -> owners.hold(
+                                                    client,
+                                                    loop(),
+                                                    "partition " + part.partition(),
+                                                    WHOLE,
+                                                    part.fence(),
+                                                    Mono.never()))),
+                            restlessly(() -> queue.process(client, SLOTS, this::element)),
+                            restlessly(() ->
+                                    squares.work(client, worker, this::task).then(Mono.never())),
+                            run("/hanging")
+                                    .work(
+                                            client,
+                                            worker,
+                                            task -> hold("late task " + task.number(), WHOLE, task.fence())
+                                                    .thenReturn(0)),
+                            restlessly(() -> Flux.usingWhen(
+                                    Group.of("/group").join(client, name, null), Membership::over, Membership::leave)),
+                            restlessly(() -> Flux.usingWhen(
+                                    ServiceDirectory.of("/services")
+                                            .register(client, ServiceInstance.of("shop", name, "127.0.0.1", 80)),
+                                    Membership::over,
+                                    Membership::leave)),
+                            restlessly(this::meet),
+                            pause(800).then(Mono.defer(this::write)).repeat(() -> phase == Phase.TROUBLE))
+                    .takeUntilOther(once(() -> stopped));
+        }
 
-private VirtualLoop loop() { return processes.get(name).loop(); }
+        private VirtualLoop loop() {
+            return processes.get(name).loop();
+        }
 
-private Mono<Long> hold(String resource, int weight, Fence fence) { return owners.hold(client, loop(), resource, weight, fence, work()); }
+        private Mono<Long> hold(String resource, int weight, Fence fence) {
+            return owners.hold(client, loop(), resource, weight, fence, work());
+        }
 
-private Flux<Long> lock(LockSpec spec, String resource, int weight) { return DistributedLock.of(spec).using(client, fence -> hold(resource, weight, fence)); }
+        private Flux<Long> lock(LockSpec spec, String resource, int weight) {
+            return DistributedLock.of(spec).using(client, fence -> hold(resource, weight, fence));
+        }
 
-private Mono<Long> element(Delivery<String> delivery) {
-String element = delivery.value().strip();
-delivery.onCommit(multi -> multi.create("/done/", element, CreateMode.PERSISTENT_SEQUENTIAL));
-return hold(element, WHOLE, delivery.fence());
-}
+        private Mono<Long> element(Delivery<String> delivery) {
+            String element = delivery.value().strip();
+            delivery.onCommit(multi -> multi.create("/done/", element, CreateMode.PERSISTENT_SEQUENTIAL));
+            return hold(element, WHOLE, delivery.fence());
+        }
 
-private Mono<Integer> task(Task<Integer> task) {
-task.onCommit(multi -> multi.create("/done/", "task " + task.number(), CreateMode.PERSISTENT_SEQUENTIAL));
-return hold("task " + task.number(), WHOLE, task.fence()).thenReturn(task.input() * task.input());
-}
+        private Mono<Integer> task(Task<Integer> task) {
+            task.onCommit(multi -> multi.create("/done/", "task " + task.number(), CreateMode.PERSISTENT_SEQUENTIAL));
+            return hold("task " + task.number(), WHOLE, task.fence()).thenReturn(task.input() * task.input());
+        }
 
-private Mono<?> meet() {
-Latch latch = Latch.of("/latch", NAMES.size());
-return Barrier.of("/barrier", NAMES.size()).pass(client).then(unlessLost(latch.countDown(client)))
-.flatMap(left -> latch.opened(client).doOnSuccess(open -> met.add(name)).then(Mono.never()));
-}
+        private Mono<?> meet() {
+            Latch latch = Latch.of("/latch", NAMES.size());
+            return Barrier.of("/barrier", NAMES.size())
+                    .pass(client)
+                    .then(unlessLost(latch.countDown(client)))
+                    .flatMap(left -> latch.opened(client)
+                            .doOnSuccess(open -> met.add(name))
+                            .then(Mono.never()));
+        }
 
-/** Some elements are delayed, and some are large enough to be blobs. */
-private Mono<Void> write() {
-String element = "element " + ++puts;
-return Mono.when(
-unlessLost(queue.put(client, element + " ".repeat(puts % 3 * 400), puts % 2, ofMillis(puts % 4 == 0 ? 700 : 0)).doOnSuccess(put -> acknowledgedPuts.add(element))),
-unlessLost(counter.add(client, 1).doOnNext(counted::add)),
-unlessLost(level.update(client, 0, before -> before + 1).doOnNext(levels::add)));
-}
+        /** Some elements are delayed, and some are large enough to be blobs. */
+        private Mono<Void> write() {
+            String element = "element " + ++puts;
+            return Mono.when(
+                    unlessLost(queue.put(
+                                    client,
+                                    element + " ".repeat(puts % 3 * 400),
+                                    puts % 2,
+                                    ofMillis(puts % 4 == 0 ? 700 : 0))
+                            .doOnSuccess(put -> acknowledgedPuts.add(element))),
+                    unlessLost(counter.add(client, 1).doOnNext(counted::add)),
+                    unlessLost(level.update(client, 0, before -> before + 1).doOnNext(levels::add)));
+        }
 
-private <T> Mono<T> unlessLost(Mono<T> write) { return write.onErrorComplete(failure -> failure instanceof SessionExpiredException || failure instanceof OutcomeUnknownException); }
-}
+        private <T> Mono<T> unlessLost(Mono<T> write) {
+            return write.onErrorComplete(failure ->
+                    failure instanceof SessionExpiredException || failure instanceof OutcomeUnknownException);
+        }
+    }
 }

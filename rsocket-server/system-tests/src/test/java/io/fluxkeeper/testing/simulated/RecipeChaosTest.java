@@ -1,16 +1,18 @@
 package io.fluxkeeper.testing.simulated;
 
-import org.junit.jupiter.params.ParameterizedTest;
 import io.fluxkeeper.core.SemanticsVersion;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 /** Runs {@link RecipeChaos} on the service's operations and on their fallback; {@code -Dsimulated.seeds=N} for more. */
 class RecipeChaosTest {
-@ParameterizedTest
-@ValueSource(ints = {SemanticsVersion.RECIPES, SemanticsVersion.RECIPES - 1, SemanticsVersion.FOUNDING})
-@Timeout(3_600)
-void allRecipesKeepTheirGuarantees(int semanticsVersion) {
-int seeds = Integer.getInteger("simulated.seeds", 12);
-RecipeChaos.run(semanticsVersion, semanticsVersion == SemanticsVersion.RECIPES ? seeds : Math.max(1, seeds / 4));
-}
+    @ParameterizedTest
+    @ValueSource(ints = {SemanticsVersion.RECIPES, SemanticsVersion.RECIPES - 1, SemanticsVersion.FOUNDING})
+    @Timeout(3_600)
+    void allRecipesKeepTheirGuarantees(int semanticsVersion) {
+        int seeds = Integer.getInteger("simulated.seeds", 12);
+        RecipeChaos.run(
+                semanticsVersion, semanticsVersion == SemanticsVersion.RECIPES ? seeds : Math.max(1, seeds / 4));
+    }
 }

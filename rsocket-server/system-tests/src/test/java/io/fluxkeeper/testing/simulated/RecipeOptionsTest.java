@@ -1,179 +1,240 @@
 package io.fluxkeeper.testing.simulated;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.client.recipe.lock.DistributedLock;
-import reactor.core.publisher.Flux;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.config.Counter;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
-import java.util.List;
 import io.fluxkeeper.client.recipe.lock.LockReentryException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import java.util.stream.LongStream;
-import reactor.core.publisher.Mono;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.fluxkeeper.client.recipe.queue.QueueFullException;
-import io.fluxkeeper.core.znode.QuotaLimits;
-import java.util.Set;
 import io.fluxkeeper.client.recipe.partition.Share;
+import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.queue.QueueFullException;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.TaskOutcome;
 import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import io.fluxkeeper.client.recipe.partition.Worker;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofSeconds;
-
-import io.fluxkeeper.client.recipe.config.Counter;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Re-entry, time limits, repeated runs, commit writes, and the limits under which queues must keep moving. */
 class RecipeOptionsTest {
-private static final Tasks<Integer, Integer> RUN = Tasks.of("/run", Integer.class, Integer.class);
-private static final SharedQueue<Integer> QUEUE = SharedQueue.of("/queue", Integer.class);
-private static final Worker WORKER = Worker.named("a");
+    private static final Tasks<Integer, Integer> RUN = Tasks.of("/run", Integer.class, Integer.class);
+    private static final SharedQueue<Integer> QUEUE = SharedQueue.of("/queue", Integer.class);
+    private static final Worker WORKER = Worker.named("a");
 
-private static void simulate(int version, BiConsumer<SimulatedEnsemble, FluxkeeperClient> scenario) {
-Simulation.peers(3).semanticsVersion(version).seed(1).run(ensemble -> scenario.accept(ensemble, ensemble.client()));
-}
+    private static void simulate(int version, BiConsumer<SimulatedEnsemble, FluxkeeperClient> scenario) {
+        Simulation.peers(3)
+                .semanticsVersion(version)
+                .seed(1)
+                .run(ensemble -> scenario.accept(ensemble, ensemble.client()));
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {6, 7})
-void aReentryKeepsTheLockAfterTheOuterUseHasEnded(int version) {
-simulate(version, (ensemble, client) -> {
-DistributedLock lock = DistributedLock.of(LockSpec.exclusive("/lock").reentrant());
-Lease inner = ensemble.await(lock.using(client, outer -> lock.acquire(client).filter(lease -> lease.fence() == outer)).single());
-assertThat(ensemble.await(lock.line(client).next())).hasSize(1);
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aReentryKeepsTheLockAfterTheOuterUseHasEnded(int version) {
+        simulate(version, (ensemble, client) -> {
+            DistributedLock lock =
+                    DistributedLock.of(LockSpec.exclusive("/lock").reentrant());
+            Lease inner = ensemble.await(lock.using(
+                            client, outer -> lock.acquire(client).filter(lease -> lease.fence() == outer))
+                    .single());
+            assertThat(ensemble.await(lock.line(client).next())).hasSize(1);
 
-ensemble.await(inner.release());
-assertThat(ensemble.await(lock.line(client).next())).isEmpty();
-});
-}
+            ensemble.await(inner.release());
+            assertThat(ensemble.await(lock.line(client).next())).isEmpty();
+        });
+    }
 
-@Test void aNestedReaderDoesNotWaitBehindAWriterAndCannotUpgrade() {
-simulate(7, (ensemble, client) -> {
-DistributedLock read = DistributedLock.of(LockSpec.shared("/lock"));
-DistributedLock write = DistributedLock.of(LockSpec.exclusive("/lock").reentrant());
-Mono<Long> writerArrives = Mono.delay(ofSeconds(1)).doFirst(() -> write.using(client, fence -> Mono.empty()).subscribe());
+    @Test
+    void aNestedReaderDoesNotWaitBehindAWriterAndCannotUpgrade() {
+        simulate(7, (ensemble, client) -> {
+            DistributedLock read = DistributedLock.of(LockSpec.shared("/lock"));
+            DistributedLock write =
+                    DistributedLock.of(LockSpec.exclusive("/lock").reentrant());
+            Mono<Long> writerArrives = Mono.delay(ofSeconds(1))
+                    .doFirst(() -> write.using(client, fence -> Mono.empty()).subscribe());
 
-assertThat(ensemble.await(read.using(client, outer -> writerArrives.thenMany(read.using(client, inner -> Mono.just(1)))).single())).isOne();
-assertThatThrownBy(() -> ensemble.await(read.using(client, outer -> write.acquire(client)).then())).isInstanceOf(LockReentryException.class);
-});
-}
+            assertThat(ensemble.await(read.using(
+                                    client, outer -> writerArrives.thenMany(read.using(client, inner -> Mono.just(1))))
+                            .single()))
+                    .isOne();
+            assertThatThrownBy(() -> ensemble.await(
+                            read.using(client, outer -> write.acquire(client)).then()))
+                    .isInstanceOf(LockReentryException.class);
+        });
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {6, 7})
-void aTaskOverItsTimeLimitFailsAndCanBeRunAgain(int version) {
-simulate(version, (ensemble, client) -> {
-ensemble.await(RUN.timeLimit(ofSeconds(3)).submit(client, List.of(5, 0, 7)));
-ensemble.await(RUN.work(client, WORKER, task -> task.input() == 0 ? Mono.never() : Mono.just(task.input())));
-assertThat(ensemble.await(RUN.outcomes(client).collectList())).containsExactly(new TaskOutcome<>(0, 5, null), new TaskOutcome<>(1, null, "java.util.concurrent.TimeoutException: the work exceeded its time limit of 3000 ms"), new TaskOutcome<>(2, 7, null));
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aTaskOverItsTimeLimitFailsAndCanBeRunAgain(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(RUN.timeLimit(ofSeconds(3)).submit(client, List.of(5, 0, 7)));
+            ensemble.await(
+                    RUN.work(client, WORKER, task -> task.input() == 0 ? Mono.never() : Mono.just(task.input())));
+            assertThat(ensemble.await(RUN.outcomes(client).collectList()))
+                    .containsExactly(
+                            new TaskOutcome<>(0, 5, null),
+                            new TaskOutcome<>(
+                                    1,
+                                    null,
+                                    "java.util.concurrent.TimeoutException: the work exceeded its time limit of 3000 ms"),
+                            new TaskOutcome<>(2, 7, null));
 
-assertThat(ensemble.await(RUN.retryFailed(client))).isOne();
-assertThat(ensemble.await(RUN.outcomesSoFar(client).map(TaskOutcome::number).collectList())).containsExactly(0, 2);
-ensemble.await(RUN.work(client, WORKER, task -> Mono.just(100 + task.failures())));
-assertThat(ensemble.await(RUN.results(client).collectList())).containsExactly(5, 100, 7);
-});
-}
+            assertThat(ensemble.await(RUN.retryFailed(client))).isOne();
+            assertThat(ensemble.await(
+                            RUN.outcomesSoFar(client).map(TaskOutcome::number).collectList()))
+                    .containsExactly(0, 2);
+            ensemble.await(RUN.work(client, WORKER, task -> Mono.just(100 + task.failures())));
+            assertThat(ensemble.await(RUN.results(client).collectList())).containsExactly(5, 100, 7);
+        });
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {6, 7})
-void aTaskThatKillsItsWorkersIsSetAside(int version) {
-simulate(version, (ensemble, client) -> {
-ensemble.await(RUN.submit(client, List.of(1)));
-AtomicInteger starts = new AtomicInteger();
-SimulatedProcess worker = ensemble.start("a", own -> RUN.work(own, WORKER, task -> Mono.<Integer>never().doFirst(starts::incrementAndGet)));
-for (int kills = 0; kills < 20; kills++) {
-int before = kills;
-ensemble.runUntil(() -> starts.get() > before);
-worker.restart();
-}
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aTaskThatKillsItsWorkersIsSetAside(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(RUN.submit(client, List.of(1)));
+            AtomicInteger starts = new AtomicInteger();
+            SimulatedProcess worker = ensemble.start(
+                    "a",
+                    own -> RUN.work(own, WORKER, task -> Mono.<Integer>never().doFirst(starts::incrementAndGet)));
+            for (int kills = 0; kills < 20; kills++) {
+                int before = kills;
+                ensemble.runUntil(() -> starts.get() > before);
+                worker.restart();
+            }
 
-assertThat(ensemble.await(RUN.outcomes(client).single()).failure()).contains("started 20 times");
-assertThat(starts).hasValue(20);
-});
-}
+            assertThat(ensemble.await(RUN.outcomes(client).single()).failure()).contains("started 20 times");
+            assertThat(starts).hasValue(20);
+        });
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {6, 7})
-void aDrainingWorkerFinishesWithinItsGraceAndGivesTheRestBack(int version) {
-simulate(version, (ensemble, client) -> {
-ensemble.await(RUN.submit(client, List.of(3, 100, 1)));
-Worker leaving = WORKER.concurrency(2).grace(ofSeconds(5)).drainWhen(Mono.delay(ofSeconds(2)));
-SimulatedProcess first = ensemble.start("a", own -> RUN.work(own, leaving, task -> Mono.delay(ofSeconds(task.input())).thenReturn(-1)));
-ensemble.runFor(ofSeconds(1));
-assertThat(ensemble.await(RUN.shares(client).next())).containsExactly(new Share("a", Set.of(0, 1)));
-ensemble.runUntil(first::isDone);
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aDrainingWorkerFinishesWithinItsGraceAndGivesTheRestBack(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(RUN.submit(client, List.of(3, 100, 1)));
+            Worker leaving = WORKER.concurrency(2).grace(ofSeconds(5)).drainWhen(Mono.delay(ofSeconds(2)));
+            SimulatedProcess first = ensemble.start(
+                    "a",
+                    own -> RUN.work(
+                            own,
+                            leaving,
+                            task -> Mono.delay(ofSeconds(task.input())).thenReturn(-1)));
+            ensemble.runFor(ofSeconds(1));
+            assertThat(ensemble.await(RUN.shares(client).next())).containsExactly(new Share("a", Set.of(0, 1)));
+            ensemble.runUntil(first::isDone);
 
-ensemble.await(RUN.work(client, WORKER, task -> Mono.just(task.failures())));
-assertThat(ensemble.await(RUN.results(client).collectList())).containsExactly(-1, 0, 0);
-});
-}
+            ensemble.await(RUN.work(client, WORKER, task -> Mono.just(task.failures())));
+            assertThat(ensemble.await(RUN.results(client).collectList())).containsExactly(-1, 0, 0);
+        });
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {6, 7})
-void aRejectedCommitWriteFailsOnlyItsElement(int version) {
-simulate(version, (ensemble, client) -> {
-ensemble.await(Flux.just(1, 1, 2).concatMap(n -> QUEUE.put(client, n)).then());
-Flux<Integer> results = QUEUE.attempts(1).process(client, 1, delivery -> {
-delivery.onCommit(multi -> multi.create("/done-" + delivery.value(), null, CreateMode.PERSISTENT));
-return Mono.just(delivery.value());
-});
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aRejectedCommitWriteFailsOnlyItsElement(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(
+                    Flux.just(1, 1, 2).concatMap(n -> QUEUE.put(client, n)).then());
+            Flux<Integer> results = QUEUE.attempts(1).process(client, 1, delivery -> {
+                delivery.onCommit(multi -> multi.create("/done-" + delivery.value(), null, CreateMode.PERSISTENT));
+                return Mono.just(delivery.value());
+            });
 
-assertThat(ensemble.await(results.take(2).collectList())).containsExactly(1, 2);
-assertThat(ensemble.await(QUEUE.failed(client).single()).reason()).contains("NODE_EXISTS");
-});
-}
+            assertThat(ensemble.await(results.take(2).collectList())).containsExactly(1, 2);
+            assertThat(ensemble.await(QUEUE.failed(client).single()).reason()).contains("NODE_EXISTS");
+        });
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {6, 7})
-void aSubscriberWithoutDemandStopsTheClaims(int version) {
-simulate(version, (ensemble, client) -> {
-ensemble.await(Flux.range(0, 10).concatMap(n -> QUEUE.put(client, n)).then());
-QUEUE.consume(client, 2, Mono::just).concatMap(first -> Mono.never(), 0).subscribe();
-ensemble.runFor(ofSeconds(10));
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aSubscriberWithoutDemandStopsTheClaims(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(
+                    Flux.range(0, 10).concatMap(n -> QUEUE.put(client, n)).then());
+            QUEUE.consume(client, 2, Mono::just)
+                    .concatMap(first -> Mono.never(), 0)
+                    .subscribe();
+            ensemble.runFor(ofSeconds(10));
 
-assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(10 - 1 - 2);
-});
-}
+            assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(10 - 1 - 2);
+        });
+    }
 
-@Test void aQueueThatFillsItsQuotaCanBeEmptied() {
-simulate(7, (ensemble, client) -> {
-ensemble.await(QUEUE.put(client, 0).then(client.admin().setQuota("/queue", new QuotaLimits(null, null, 7L, null))));
-assertThatThrownBy(() -> ensemble.await(Flux.range(1, 9).concatMap(n -> QUEUE.put(client, n)).then())).hasMessageContaining("QUOTA_EXCEEDED");
+    @Test
+    void aQueueThatFillsItsQuotaCanBeEmptied() {
+        simulate(7, (ensemble, client) -> {
+            ensemble.await(QUEUE.put(client, 0)
+                    .then(client.admin().setQuota("/queue", new QuotaLimits(null, null, 7L, null))));
+            assertThatThrownBy(() -> ensemble.await(Flux.range(1, 9)
+                            .concatMap(n -> QUEUE.put(client, n))
+                            .then()))
+                    .hasMessageContaining("QUOTA_EXCEEDED");
 
-assertThat(ensemble.await(QUEUE.consume(client, 1, Mono::just).take(3).collectList())).containsExactly(0, 1, 2);
-});
-}
+            assertThat(ensemble.await(
+                            QUEUE.consume(client, 1, Mono::just).take(3).collectList()))
+                    .containsExactly(0, 1, 2);
+        });
+    }
 
-@Test void concurrentPutsNeverExceedTheCapacity() {
-simulate(7, (ensemble, client) -> {
-ensemble.await(Flux.range(0, 50).flatMap(n -> QUEUE.capacity(5).put(client, n).onErrorComplete(QueueFullException.class)).then());
+    @Test
+    void concurrentPutsNeverExceedTheCapacity() {
+        simulate(7, (ensemble, client) -> {
+            ensemble.await(Flux.range(0, 50)
+                    .flatMap(n -> QUEUE.capacity(5).put(client, n).onErrorComplete(QueueFullException.class))
+                    .then());
 
-assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(5);
-});
-}
+            assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(5);
+        });
+    }
 
-@Test void concurrentAdditionsApplyInOrder() {
-simulate(7, (ensemble, client) -> assertThat(ensemble.await(Flux.range(0, 200).flatMapSequential(n -> Counter.of("/new/counter").add(client, 1)).collectList())).isEqualTo(LongStream.rangeClosed(1, 200).boxed().toList()));
-}
+    @Test
+    void concurrentAdditionsApplyInOrder() {
+        simulate(
+                7,
+                (ensemble, client) -> assertThat(ensemble.await(Flux.range(0, 200)
+                                .flatMapSequential(
+                                        n -> Counter.of("/new/counter").add(client, 1))
+                                .collectList()))
+                        .isEqualTo(LongStream.rangeClosed(1, 200).boxed().toList()));
+    }
 
-@Test void thousandsOfHoldersAndWaitersResumeAtAnotherPeer() {
-simulate(7, (ensemble, observer) -> {
-List<Lease> leases = new ArrayList<>();
-SimulatedProcess process = ensemble.start("a", options -> options.sessionTimeout(ofSeconds(10)), client -> Flux.range(0, 3_000).flatMap(n -> DistributedLock.of("/locks/" + n / 2).acquire(client), 3_000).doOnNext(leases::add));
-ensemble.runUntil(() -> leases.size() == 1_500);
-process.breakConnections();
-ensemble.runFor(ofSeconds(2));
-assertThat(leases).hasSize(1_500).allMatch(lease -> !lease.left().isZero());
+    @Test
+    void thousandsOfHoldersAndWaitersResumeAtAnotherPeer() {
+        simulate(7, (ensemble, observer) -> {
+            List<Lease> leases = new ArrayList<>();
+            SimulatedProcess process = ensemble.start(
+                    "a",
+                    options -> options.sessionTimeout(ofSeconds(10)),
+                    client -> Flux.range(0, 3_000)
+                            .flatMap(n -> DistributedLock.of("/locks/" + n / 2).acquire(client), 3_000)
+                            .doOnNext(leases::add));
+            ensemble.runUntil(() -> leases.size() == 1_500);
+            process.breakConnections();
+            ensemble.runFor(ofSeconds(2));
+            assertThat(leases).hasSize(1_500).allMatch(lease -> !lease.left().isZero());
 
-ensemble.await(observer.at(leases.get(0).fence().checks().get(0).target()).delete().then(leases.get(0).over()));
-ensemble.await(Flux.fromIterable(List.copyOf(leases)).flatMap(Lease::release).then());
-ensemble.runUntil(process::isDone);
-});
-}
+            ensemble.await(observer.at(leases.get(0).fence().checks().get(0).target())
+                    .delete()
+                    .then(leases.get(0).over()));
+            ensemble.await(Flux.fromIterable(List.copyOf(leases))
+                    .flatMap(Lease::release)
+                    .then());
+            ensemble.runUntil(process::isDone);
+        });
+    }
 }

@@ -54,11 +54,12 @@ class ValueConversionTest {
             Class<T> type = (Class<T>) value.getClass();
             Setting<T> setting = Setting.of("/a", type);
             ZnodeHandle znode = client.at("/a");
+            assertThat(ensemble.await(znode.put(value).then(znode.value(type)))).isEqualTo(value);
             for (Mono<?> write :
                     List.of(znode.put(value), setting.set(client, value), setting.update(client, value, now -> now))) {
                 ensemble.await(write);
-                for (Publisher<T> read : List.of(
-                        znode.value(type), setting.get(client), setting.values(client), setting.treeValues(client))) {
+                for (Publisher<T> read :
+                        List.of(setting.get(client), setting.values(client), setting.treeValues(client))) {
                     assertThat(ensemble.await(Mono.from(read))).isEqualTo(value);
                 }
             }
@@ -81,6 +82,9 @@ class ValueConversionTest {
             assertThat(ensemble.await(znode.value(ByteBuffer.class))).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2}));
             assertThat(ensemble.await(text.set(client, "\"quoted\"").then(text.get(client))))
                     .isEqualTo("\"quoted\"");
+            assertThat(ensemble.await(text.set(client, "hello").then(znode.text())))
+                    .as("the form that released settings read")
+                    .isEqualTo("\"hello\"");
         });
     }
 

@@ -1,0 +1,47 @@
+package io.fluxkeeper.client.support;
+
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscriber;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Hooks;
+
+/**
+ * Frees a resource that its subscriber never receives. If Reactor's {@code timeout} fires while a value is on its way, the
+ * operator drops the value. The source cannot tell that from its cancellation, because operators such as {@code next}
+ * also cancel when they accept a value. Reactor reports the drop only to a global hook, which it chains with other hooks.
+ */
+public final class Handover {
+    private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+
+    /** The resource that this thread is emitting for the first time. A later drop of the same object means nothing. */
+    private record Emission(Object resource, Runnable free) {}
+
+    private static final ThreadLocal<@Nullable Emission> CURRENT = new ThreadLocal<>();
+
+    static {
+        Hooks.onNextDropped(Handover::dropped);
+    }
+
+    private Handover() {}
+
+    /** Emits a new resource, and runs {@code free} if the subscriber drops it. */
+    public static <T> void emit(Subscriber<? super T> subscriber, T resource, Runnable free) {
+        Emission outer = CURRENT.get();
+        CURRENT.set(new Emission(resource, free));
+        try {
+            subscriber.onNext(resource);
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    private static void dropped(Object value) {
+        Emission emission = CURRENT.get();
+        if (emission != null && emission.resource == value) {
+            emission.free.run();
+        } else {
+            LOG.debug("onNextDropped: {}", value); // as Reactor does when there is no hook
+        }
+    }
+}
