@@ -4,10 +4,10 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.request.RequestKinds;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.audit.ConnectionAudit;
 import java.util.List;
@@ -109,12 +109,7 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
     }
 
     static boolean isAudited(Routes.Route<?, ?> route) {
-        return ClientRequest.WriteRequest.class.isAssignableFrom(route.request())
-                || RecipeRequest.class.isAssignableFrom(route.request())
-                || route.equals(Routes.SESSION_OPEN)
-                || route.equals(Routes.AUTHENTICATE)
-                || route.equals(Routes.SETTINGS_CHANGE)
-                || route.equals(Routes.ENSEMBLE_HAND_OVER);
+        return RequestKinds.of(route).audited();
     }
 
     private static @Nullable SessionId sessionOf(@Nullable WriteStamp stamp) {

@@ -1,12 +1,10 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
-import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.request.DecodedCost;
+import io.fluxkeeper.core.replica.request.RequestKinds;
 import io.fluxkeeper.core.watch.ZooKeeperWatches;
-import io.fluxkeeper.core.znode.Acl;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,16 +15,7 @@ public final class RequestCost {
     /** The memory of the objects that carry a request to the replica and back. */
     private static final int REQUEST_BYTES = 256;
 
-    /** The memory of a decoded operation, condition, read or ACL entry. */
-    private static final int ENTRY_BYTES = 128;
-
     private static final int STRING_BYTES = 48;
-
-    /**
-     * The memory charged for a request to list clients. The whole page of clients is built at once, and stays in memory
-     * until the client has read it.
-     */
-    private static final int CLIENT_PAGE_BYTES = 256 << 10;
 
     private RequestCost() {}
 
@@ -45,22 +34,7 @@ public final class RequestCost {
      * @param request null if it could not be decoded
      */
     public static int decoded(@Nullable ClientRequest request, int identityBytes) {
-        if (request instanceof ClientRequest.GetData || request instanceof ClientRequest.SetData) {
-            return 0;
-        } else if (request instanceof ClientRequest.Create create) {
-            return ofAcl(create.acl(), identityBytes);
-        } else if (request instanceof ClientRequest.SetAcl set) {
-            return ofAcl(set.acl(), identityBytes);
-        } else if (request instanceof ClientRequest.Multi multi) {
-            return ofOperations(multi.operations(), identityBytes);
-        } else if (request instanceof ClientRequest.When when) {
-            return when.when().size() * ENTRY_BYTES
-                    + ofOperations(when.then(), identityBytes)
-                    + ofOperations(when.otherwise(), identityBytes);
-        } else if (request instanceof ClientRequest.MultiRead reads) {
-            return reads.reads().size() * ENTRY_BYTES;
-        }
-        return request instanceof ClientRequest.ListClients ? CLIENT_PAGE_BYTES : 0;
+        return request == null ? 0 : RequestKinds.of(request).cost().bytes(request, identityBytes);
     }
 
     /**
@@ -70,11 +44,11 @@ public final class RequestCost {
      *     response must list every operation
      */
     public static long decoded(FifoRequest request, int entries) {
-        long bytes = (long) entries * ENTRY_BYTES;
+        long bytes = (long) entries * DecodedCost.ENTRY_BYTES;
         if (request instanceof FifoRequest.Write write) {
             for (int i = 0; i < write.operations().size(); i++) {
                 // No identity bytes are added, because the ACL's auth entries have already been expanded.
-                bytes += ofAcl(write.operations().get(i).newAcl(), 0);
+                bytes += DecodedCost.ofAcl(write.operations().get(i).newAcl(), 0);
             }
         } else if (request instanceof FifoRequest.Restore restore) {
             ZooKeeperWatches.RestoredWatches paths = restore.watched();
@@ -84,32 +58,6 @@ public final class RequestCost {
                     + paths.persistent().size()
                     + paths.recursive().size();
             bytes += count * STRING_BYTES;
-        }
-        return bytes;
-    }
-
-    private static int ofOperations(List<Operation> operations, int identityBytes) {
-        int bytes = operations.size() * ENTRY_BYTES;
-        for (Operation operation : operations) {
-            bytes += ofAcl(operation.newAcl(), identityBytes);
-            bytes += operation instanceof RecipeOperation.Leave leave
-                    ? leave.keep().size() * ENTRY_BYTES
-                    : 0;
-        }
-        return bytes;
-    }
-
-    /**
-     * The memory of an ACL. An {@code auth} entry expands to all of the client's identities, so the size of those
-     * identities is added, capped at the size limit of an ACL.
-     */
-    private static int ofAcl(@Nullable List<Acl> acl, int identityBytes) {
-        if (acl == null) {
-            return 0;
-        }
-        int bytes = Math.min(identityBytes, 2 * Operation.ACL_CHARACTERS_MAX);
-        for (Acl entry : acl) {
-            bytes += ENTRY_BYTES + entry.identity().id().length();
         }
         return bytes;
     }

@@ -9,6 +9,8 @@ import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.read.ZooKeeperQueries;
+import io.fluxkeeper.core.replica.request.ReadSource;
+import io.fluxkeeper.core.replica.request.Reads;
 import io.fluxkeeper.core.state.ReadAllowance;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.watch.ZooKeeperWatches;
@@ -17,6 +19,7 @@ import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     private final ReplicaContext context;
     private final ZooKeeperWatches registrations;
     private final WatchBudget watchBudget;
+    private final ReadSource<FifoQueue> source = new ZooKeeperSource();
 
     FifoReadProcessor(ReplicaContext context, ZooKeeperWatches registrations, WatchBudget watchBudget) {
         this.watchBudget = watchBudget;
@@ -57,10 +61,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
 
     @Override
     public ServerReply read(FifoQueue queue, FifoRequest.Read request) {
-        context.aclDryRun.checkRead(request.request(), queue.identities);
-        ServerReply reply = request.request() instanceof ClientRequest.Children children
-                ? ZooKeeperQueries.children(context.state, children, queue.identities)
-                : context.state.read(request.request(), FifoRequest.BYTES_MAX, queue.identities);
+        ServerReply reply = execute(source, queue, request.request());
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
         ZooKeeperWatches.WatchKind watched = request.watched();
         if (watched == null || reply instanceof Refused || absent && !request.watchAbsent()) {
@@ -77,9 +78,9 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     public ServerReply readAll(FifoQueue queue, FifoRequest.ReadAll request) {
         List<ServerReply> replies = new ArrayList<>();
         ReadAllowance allowance = new ReadAllowance(context.state, REPLY_BYTES_MAX, queue.identities);
+        ReadSource<FifoQueue> limited = (client, read) -> allowance.read(read);
         for (ClientRequest.ReadRequest read : request.requests()) {
-            context.aclDryRun.checkRead(read, queue.identities);
-            replies.add(allowance.read(read));
+            replies.add(execute(limited, queue, read));
         }
         return new ServerReply.AllRead(context.state.applied(), replies);
     }
@@ -90,7 +91,10 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
         if (exists && request.subject() == FifoRequest.Subject.DESCENDANTS) {
             // counting descendants requires the same permission as an Exists read
             ZnodePath path = new ZnodePath(request.path());
-            context.aclDryRun.checkRead(new ClientRequest.Exists(path, ReadStamp.NONE), queue.identities);
+            return execute(
+                    (client, read) -> ZooKeeperQueries.answer(context.state, client, request),
+                    queue,
+                    new ClientRequest.Exists(path, ReadStamp.NONE));
         }
         return ZooKeeperQueries.answer(context.state, queue, request);
     }
@@ -140,5 +144,21 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
 
     private ServerReply done() {
         return new ServerReply.Synced(context.state.applied());
+    }
+
+    private ServerReply execute(ReadSource<FifoQueue> from, FifoQueue queue, ClientRequest.ReadRequest request) {
+        return Objects.requireNonNull(Reads.execute(context, from, queue, request, queue.identities));
+    }
+
+    private final class ZooKeeperSource implements ReadSource<FifoQueue> {
+        @Override
+        public ServerReply current(FifoQueue queue, ClientRequest.ReadRequest request) {
+            return context.state.read(request, FifoRequest.BYTES_MAX, queue.identities);
+        }
+
+        @Override
+        public ServerReply children(FifoQueue queue, ClientRequest.Children request) {
+            return ZooKeeperQueries.children(context.state, request, queue.identities);
+        }
     }
 }

@@ -52,7 +52,6 @@ final class HistoryReads {
     }
 
     void add(Caller from, ClientRequest.GetHistory request) {
-        context.aclDryRun.checkRead(request, from.identities());
         ArrayDeque<Pending> queue = byConnection.computeIfAbsent(from.connection(), first -> new ArrayDeque<>());
         if (queue.isEmpty()) {
             ready.add(from.connection());

@@ -19,6 +19,8 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.replica.read.WaitingReads.WaitingRead;
+import io.fluxkeeper.core.replica.request.ReadSource;
+import io.fluxkeeper.core.replica.request.Reads;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -51,6 +53,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     private final ResponseBudget responseBudget;
     private final PinnedListings pins;
     private final HistoryReads history;
+    private final ReadSource<Caller> source = new NativeSource();
     private final WaitingReads waiting = new WaitingReads();
     private final Map<Long, AwaitingReadIndex> awaitingReadIndex = new LinkedHashMap<>();
     private final Map<Long, ReadIndexRequester> requesters = new LinkedHashMap<>();
@@ -316,14 +319,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     private void answer(Caller from, ReadRequest request) {
-        if (request instanceof ClientRequest.GetHistory past) {
-            if (mayWait(from.connection())) {
-                history.add(from, past);
-            } else {
-                tooBusy(from.handle());
-            }
-        } else if (responseBudget.hasCapacityFor(from.connection())
-                || !responseBudget.mustWait(from.connection(), request)) {
+        if (responseBudget.hasCapacityFor(from.connection()) || !responseBudget.mustWait(from.connection(), request)) {
             answerNow(from, request);
         } else if (!mayWait(from.connection())) {
             tooBusy(from.handle());
@@ -353,20 +349,34 @@ public final class ReadProcessor implements ReplicaProcessor {
             notServing(from.handle());
             return;
         }
-        ServerReply reply = reply(from, request);
-        responseBudget.charge(from.connection(), reply);
-        context.output.answer(from, reply);
+        ServerReply reply = Reads.execute(context, source, from, request, from.identities());
+        if (reply != null) {
+            responseBudget.charge(from.connection(), reply);
+            context.output.answer(from, reply);
+        }
     }
 
-    private ServerReply reply(Caller from, ReadRequest request) {
-        context.aclDryRun.checkRead(request, from.identities());
-        if (request instanceof ClientRequest.Children children) {
-            Long pin = children.pin();
-            if (pin != null) {
-                return pins.page(from, children, pin);
-            }
+    private final class NativeSource implements ReadSource<Caller> {
+        @Override
+        public ServerReply current(Caller from, ReadRequest request) {
+            return context.state.read(request, context.config.bounds().replyBytesMax(), from.identities());
         }
-        return context.state.read(request, context.config.bounds().replyBytesMax(), from.identities());
+
+        @Override
+        public ServerReply children(Caller from, ClientRequest.Children request) {
+            Long pin = request.pin();
+            return pin == null ? current(from, request) : pins.page(from, request, pin);
+        }
+
+        @Override
+        public @Nullable ServerReply history(Caller from, ClientRequest.GetHistory request) {
+            if (mayWait(from.connection())) {
+                history.add(from, request);
+            } else {
+                tooBusy(from.handle());
+            }
+            return null;
+        }
     }
 
     private void rejectTimedOut(ReplyHandle handle) {

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.replica.blob.BlobLoader;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
+import io.fluxkeeper.core.replica.request.Reads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,7 +63,6 @@ public final class ResponseBudget implements ReplicaProcessor {
     private final ReplicaContext context;
     private final BlobLoader values;
     private final long max;
-    private final ReplyEstimate estimate;
     private final ScanThrottle scans;
     private final Map<Long, ConnectionAccount> connections = new HashMap<>();
 
@@ -87,7 +87,6 @@ public final class ResponseBudget implements ReplicaProcessor {
     public ResponseBudget(ReplicaContext context, BlobLoader values) {
         this.values = values;
         this.context = context;
-        this.estimate = new ReplyEstimate(context);
         this.scans = new ScanThrottle(context);
         this.max = context.config.bounds().answerBytesMax();
     }
@@ -112,7 +111,7 @@ public final class ResponseBudget implements ReplicaProcessor {
      * Whether this read must wait, given that the budget for large responses is exhausted. Small responses do not wait.
      */
     public boolean mustWait(long connection, ClientRequest.ReadRequest request) {
-        if (!estimate.mayExceed(request, ResponseSize.UNCOUNTED_BYTES_MAX)) {
+        if (!Reads.mayExceed(context.state.tree(), request, ResponseSize.UNCOUNTED_BYTES_MAX)) {
             return false;
         }
         ConnectionAccount account = connections.get(connection);
@@ -124,7 +123,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         return wanted <= 0
                 || !values.hasCapacity()
                 || !FairShare.admits(max, used, held, wanted)
-                || estimate.mayExceed(request, (int) Math.min(wanted, CONNECTION_BYTES_MAX));
+                || Reads.mayExceed(context.state.tree(), request, (int) Math.min(wanted, CONNECTION_BYTES_MAX));
     }
 
     /** Whether a large response may be built for this connection now. */
