@@ -8,6 +8,8 @@ import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Plans the creation and removal of a lock's contenders. Who holds the lock follows from the {@link LockIndex}. */
 final class LockPlan {
@@ -15,6 +17,10 @@ final class LockPlan {
     private static final int PRUNED_CHARACTERS_MAX = 2 << 20;
 
     private final PlanSteps steps;
+
+    /** The unlocks planned so far. The index still lists their nodes, which each repetition would visit again. */
+    private final Set<RecipeOperation.Unlock> unlocked = new HashSet<>();
+
     private int prunedCharacters;
 
     LockPlan(PlanSteps steps) {
@@ -48,6 +54,9 @@ final class LockPlan {
 
     /** Needs no permission, because closing the session would delete the same znodes. */
     OperationResult unlock(RecipeOperation.Unlock unlock) {
+        if (!unlocked.add(unlock)) {
+            return new OperationResult.Deleted();
+        }
         boolean contended = false;
         for (String each : steps.tree().locks().nodes(unlock.path(), unlock.token())) {
             ZnodePath path = new ZnodePath(each);
