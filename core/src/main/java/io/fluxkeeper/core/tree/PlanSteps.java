@@ -9,6 +9,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +121,12 @@ record PlanSteps(TreePlan plan, ZnodeTree tree, WriteAuthorizer access, Zxid zxi
     OperationResult.Created insert(ZnodePath path, Znode znode) {
         String parentPath = ZnodeTree.parentOf(path.value());
         return plan.insert(path, znode, null, parentPath, checkedParent(parentPath, path, znode));
+    }
+
+    /** Creates a znode regardless of quotas and ACLs. The path must be free, and its parent must be persistent. */
+    void insertUnchecked(ZnodePath path, Znode znode) {
+        ZnodePath parent = Objects.requireNonNull(path.parent());
+        plan.insert(path, znode, null, parent.value(), existing(parent));
     }
 
     private Znode checkedParent(String parentPath, ZnodePath path, Znode znode) {

@@ -29,8 +29,8 @@ final class QueuePlan {
     /** The maximum number of delayed elements that one transaction makes ready. */
     private static final int PROMOTIONS_MAX = 100;
 
-    /** How many unreadable elements a claim passes. */
-    private static final int UNREADABLE_MAX = 100;
+    /** How many elements a claim passes because they are unreadable or their names are too long. */
+    private static final int UNCLAIMABLE_MAX = 100;
 
     private final PlanSteps steps;
 
@@ -93,7 +93,8 @@ final class QueuePlan {
         queue.required().forEach(join.mustExist() ? steps::existing : steps::ensure);
         requireConsumerPermissions(queue);
         if (steps.get(queue.consumers()) == null) {
-            steps.insert(
+            // Older clients consume without this directory, and so without any permission on the queue's own znode.
+            steps.insertUnchecked(
                     queue.consumers(),
                     steps.persistent(null, steps.existing(queue.claims()).acl()));
         }
@@ -120,8 +121,11 @@ final class QueuePlan {
         }
         requireConsumerPermissions(queue);
         QueueScan scan = new QueueScan(steps.tree(), queue);
-        int limit = count + (steps.tree().hasAcls() ? UNREADABLE_MAX : 0);
-        TreeSet<String> candidates = new TreeSet<>(scan.unclaimed(limit));
+        TreeSet<String> candidates = new TreeSet<>(scan.unclaimed(count));
+        int limit = count + UNCLAIMABLE_MAX;
+        if (!candidates.stream().allMatch(name -> isClaimable(queue, name))) {
+            candidates.addAll(scan.unclaimed(limit));
+        }
         if (!promoteDue(scan, candidates)) {
             return; // a more urgent element may be among the rest, which the next transaction promotes
         }
@@ -132,15 +136,24 @@ final class QueuePlan {
             if (claims.size() == count || !claims.isEmpty() && !hasRoomForClaim(queue)) {
                 break;
             }
-            if (steps.plan().mayRead(steps.existing(element))) {
+            if (isClaimable(queue, name)) {
                 // The element's version counts its starts, which exposes an element that crashes its consumers.
                 steps.plan().replace(element, steps.touched(steps.require(Acl.READ, element)));
                 claims.add(steps.insert(queue.claims().child(name), steps.ephemeral(ZnodeData.text(consumer))));
             }
         }
         if (claims.isEmpty() && !next.isEmpty()) {
-            steps.require(Acl.READ, queue.ready().child(next.get(0)));
+            ZnodePath first = queue.ready().child(next.get(0));
+            steps.require(Acl.READ, first);
+            throw steps.reject(
+                    ErrorCode.BAD_ARGUMENTS, first, Objects.requireNonNull(ElementName.violation(first.name())));
         }
+    }
+
+    private boolean isClaimable(QueueLayout queue, String name) {
+        return ElementName.violation(name) == null
+                && (!steps.tree().hasAcls()
+                        || steps.plan().mayRead(steps.existing(queue.ready().child(name))));
     }
 
     private boolean hasRoomForClaim(QueueLayout queue) {
@@ -219,7 +232,10 @@ final class QueuePlan {
         ZnodePath reason = QueueLayout.reason(failed);
         byte[] text = ZnodeData.text(Objects.requireNonNullElse(finish.reason(), ""));
         boolean fits = steps.plan().checkQuota(reason.value(), 0, text.length) == null;
-        steps.insert(reason, steps.persistent(fits ? text : null, null));
+        // The reason may quote the element, so it gets the same ACL. That ACL need not allow children.
+        steps.insertUnchecked(
+                reason,
+                steps.persistent(fits ? text : null, steps.existing(failed).acl()));
     }
 
     private Zxid created(QueueLayout queue, RecipeOperation.Finish finish) {

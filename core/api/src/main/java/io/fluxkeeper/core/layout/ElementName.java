@@ -2,6 +2,7 @@ package io.fluxkeeper.core.layout;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.RecipeOperation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds and parses the names of queue elements. A new element has its priority and a sequence number: {@code 500-0000000007}.
@@ -9,12 +10,23 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
  * {@code 500-0000000007-100000000a2-failed-2}. An {@link Avoidance} may precede the count. A delayed element's name starts with its due time.
  */
 public final class ElementName {
+    /** The longest name that can be claimed, since a claim repeats it. The names built here stay below 160 characters. */
+    public static final int CHARACTERS_MAX = 256;
+
     private static final int DUE_DIGITS = 13;
     private static final int PRIORITY_DIGITS = 3;
     private static final int FAILURE_DIGITS_MAX = 9;
     private static final String FAILURES = "-failed-";
 
     private ElementName() {}
+
+    /** Returns why an element cannot have this name; null if it can. The text is part of replicated replies. */
+    public static @Nullable String violation(String name) {
+        return name.length() <= CHARACTERS_MAX
+                ? null
+                : "the name of a queue element must have at most " + CHARACTERS_MAX + " characters, not "
+                        + name.length();
+    }
 
     /** The name of a new element, without the sequence number. */
     public static String prefix(int priority) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica.write;
 
+import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ public final class RecipeChecks {
         if (length > RecipeOperation.PATH_CHARACTERS_MAX && !(operation instanceof RecipeOperation.Held)) {
             return "the path of the operation '" + operation.name() + "' must have at most "
                     + RecipeOperation.PATH_CHARACTERS_MAX + " characters, not " + length;
+        }
+        if (operation instanceof RecipeOperation.Finish finish) {
+            return ElementName.violation(finish.element());
         }
         byte[] data = operation instanceof RecipeOperation.Lock lock ? lock.data() : null;
         return data != null && data.length > RecipeOperation.Lock.DATA_BYTES_MAX
