@@ -467,6 +467,12 @@ public final class Replica {
 
     private void subscribed(ReplicaInput.Subscribed subscribed) {
         if (subscribed.request() instanceof RecipeRequest recipe) {
+            if (recipe instanceof RecipeRequest.Lock resumed && resumed.stamp() == null) {
+                // The other streams make writes, which report a missing READ permission themselves.
+                resumed.locks()
+                        .forEach(
+                                lock -> context.aclDryRun.checkWatch(lock.path().value(), subscribed.identities()));
+            }
             recipes.subscribe(subscribed, recipe);
         } else if (context.shuttingDown || !context.mayRead()) {
             ErrorCode code = context.shuttingDown ? ErrorCode.SHUTTING_DOWN : ErrorCode.NOT_SERVING;

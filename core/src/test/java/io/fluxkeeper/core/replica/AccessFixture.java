@@ -8,8 +8,11 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeItem;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -50,6 +53,8 @@ final class AccessFixture {
     private final List<Identity> who;
     private final List<Object> asked = new ArrayList<>();
     private long lastNumber;
+    private long lastCxid;
+    private @Nullable List<Acl> znodeAcl;
 
     AccessFixture(List<Identity> who, boolean enforced) {
         this.who = who;
@@ -65,6 +70,7 @@ final class AccessFixture {
     AccessFixture with(@Nullable List<Acl> ofParent, @Nullable List<Acl> ofZnode) {
         parent = ZnodePath.of("/p" + ++lastNumber);
         znode = parent.child("z");
+        znodeAcl = ofZnode;
         branch = parent.child("branch");
         happens(
                 create(parent, ofParent),
@@ -130,6 +136,38 @@ final class AccessFixture {
                                 && present.path().equals(znode)
                         || item instanceof WatchItem.Changed changed
                                 && changed.path().equals(znode));
+    }
+
+    /** Gives another znode the ACL that this attempt has for {@link #znode}. */
+    void restrict(ZnodePath path) {
+        happens(new Operation.SetAcl(path, znodeAcl, -1));
+    }
+
+    WriteStamp nextStamp() {
+        lastCxid++;
+        return new WriteStamp(session, lastCxid, lastCxid - 1);
+    }
+
+    ServerReply write(Operation... operations) {
+        return ask(new ClientRequest.Multi(List.of(operations), nextStamp()));
+    }
+
+    /** Whether the stream's first two items include one of this type. Submits the stream's write, as a server does. */
+    boolean delivers(RecipeRequest request, Class<? extends RecipeItem> type) {
+        long id = ++lastNumber;
+        asked.add(request);
+        peer.drain(new ReplicaInput.Subscribed(NATIVE, id, request, who), new ReplicaInput.Demanded(id, 2));
+        boolean written = request.stamp() == null
+                || isGranted(ask(new ClientRequest.Multi(request.operations(), request.stamp())));
+        peer.drain().deliverAll();
+        peer.drain(new ReplicaInput.Cancelled(id));
+        List<WatchItem> items = peer.asked(ReplicaEffect.Emit.class).stream()
+                .flatMap(emit -> emit.items().stream())
+                .toList();
+        assertThat(written || items.isEmpty())
+                .as("a rejected stream has no items")
+                .isTrue();
+        return items.stream().anyMatch(type::isInstance);
     }
 
     /** Whether a ZooKeeper client receives any event after these operations. */

@@ -62,6 +62,7 @@ final class AccessRows {
         table.reads();
         table.lists();
         table.watches();
+        table.rows.addAll(RecipeAccessRows.all());
         return table.rows;
     }
 
