@@ -1,5 +1,6 @@
 import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
@@ -11,8 +12,10 @@ import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
@@ -46,10 +49,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import reactor.core.publisher.Mono;
 
 /**
  * Writes the data of a released version for tests of later ones: the data directories of three of its peers, and what it
@@ -121,6 +126,7 @@ final class WriteData {
         Unfinished.leave(first);
         access(first);
         largeValues(first, "/large");
+        recipes(first, "/recipes");
         loseSession(first);
         first.close().block(PATIENCE); // an ended session with ephemerals
         for (int id = 1; id <= 3; id++) {
@@ -239,6 +245,39 @@ final class WriteData {
                 .block(PATIENCE);
     }
 
+    /** Every recipe operation and a claim. A lock and a consumer stay for as long as the session does. */
+    private static void recipes(FluxkeeperClient client, String parent) {
+        ZnodePath lock = ZnodePath.of(parent + "/lock");
+        ZnodePath queue = ZnodePath.of(parent + "/queue");
+        Zxid token = client.multi(List.of(
+                        new RecipeOperation.Put(ZnodePath.of(parent + "/value"), pattern(700)),
+                        new RecipeOperation.Lock(lock, LockKind.EXCLUSIVE, 1, text("released")),
+                        new RecipeOperation.Lock(ZnodePath.of(parent + "/permits"), LockKind.PERMIT, 2, pattern(600)),
+                        new RecipeOperation.Join(queue, null, false),
+                        new RecipeOperation.Join(ZnodePath.of(parent + "/idle"), text("stays"), false),
+                        new RecipeOperation.Enqueue(queue, text("\"later\""), 1, RecipeOperation.DELAY_MILLIS_MAX, 9)))
+                .block(PATIENCE)
+                .zxid();
+        client.multi(List.of(
+                        new RecipeOperation.Held(lock, token),
+                        new RecipeOperation.Add(ZnodePath.of(parent + "/counter"), -7L),
+                        new RecipeOperation.Unlock(lock, token),
+                        new RecipeOperation.Leave(queue, token, List.of())))
+                .block(PATIENCE);
+
+        // The large element's blob reference moves with a retry, a promotion and a failure.
+        SharedQueue<String> work =
+                SharedQueue.of(queue.value(), String.class).attempts(2).retryDelay(Duration.ofMillis(1));
+        work.put(client, "done").then(work.put(client, "fails ".repeat(200))).block(PATIENCE);
+        AtomicInteger starts = new AtomicInteger();
+        work.consume(client, 1, element -> starts.incrementAndGet() == 1
+                        ? Mono.just(1)
+                        : Mono.<Integer>error(new ArithmeticException("failed on purpose")))
+                .retry(1)
+                .onErrorComplete(ArithmeticException.class)
+                .blockLast(PATIENCE);
+    }
+
     /** Compresses well, and differs for each size. */
     private static byte[] pattern(int size) {
         byte[] bytes = new byte[size];
@@ -334,6 +373,7 @@ final class WriteData {
         }
         severalThings(client);
         largeValues(client, "/large-in-journal");
+        recipes(client, "/recipes-in-journal");
         exceedQuota(client);
         set(client, "/config/last", "acknowledged by three");
     }

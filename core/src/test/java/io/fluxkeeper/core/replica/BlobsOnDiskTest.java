@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.journal.BlobFile;
 import io.fluxkeeper.core.journal.BlobWriter;
@@ -15,7 +17,18 @@ import io.fluxkeeper.core.journal.FileJournal;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeItem;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
+import io.fluxkeeper.core.protocol.RecipeRequest;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
@@ -24,6 +37,7 @@ import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlobsOnDiskTest {
     private static final int VALUE_BYTES = 1_000;
     private static final int KEPT = 30;
+    private static final QueueLayout QUEUE = QueueLayout.of(ZnodePath.of("/queue"));
 
     private final FaultyFiles files = new FaultyFiles();
     private final Map<String, byte[]> written = new TreeMap<>();
@@ -225,6 +241,66 @@ class BlobsOnDiskTest {
                 .contains("overwrite or delete the znode");
         put("/kept-3");
         assertHas(peer, written);
+    }
+
+    /** A claim, a retry, a promotion and a failure each pass the reference on without writing the data again. */
+    @Test
+    void queueElementKeepsItsBlobWhereverItMoves() throws IOException {
+        byte[] data = SinglePeerOnDisk.value(-1, VALUE_BYTES);
+        peer.ask(new ClientRequest.Multi(List.of(new RecipeOperation.Enqueue(QUEUE.path(), data, 500, 0L, 1)), null));
+
+        consume(data, Disposition.RELEASE, null);
+        assertElementSurvives(QUEUE.ready(), data);
+        consume(data, Disposition.RETRY, null);
+        assertElementSurvives(QUEUE.delayed(), data);
+        consume(data, Disposition.RELEASE, null);
+        assertElementSurvives(QUEUE.ready(), data);
+        String reason = "r".repeat(RecipeOperation.Finish.REASON_CHARACTERS_MAX); // as large as a blob, but inline
+        consume(data, Disposition.FAIL, reason);
+        ZnodePath failed = assertElementSurvives(QUEUE.failed(), data);
+        assertThat(peer.get(QueueLayout.reason(failed).value())).asString().isEqualTo(reason);
+    }
+
+    private void consume(byte[] expected, Disposition outcome, @Nullable String reason) throws IOException {
+        SessionId session = ((ServerReply.SessionOpened) peer.ask(ReplicaHarness.open())).session();
+        Zxid consumer = peer.ask(new ClientRequest.Multi(
+                        List.of(new RecipeOperation.Join(QUEUE.path(), null, true)), new WriteStamp(session, 1, 0)))
+                .zxid();
+        peer.take(new ReplicaInput.Subscribed(
+                0,
+                1,
+                new RecipeRequest.Consume(QUEUE.path(), null, false, List.of(), null, session, consumer),
+                List.of()));
+        peer.take(new ReplicaInput.Demanded(1, 2));
+        peer.readValues();
+        RecipeItem.Claimed claimed = (RecipeItem.Claimed)
+                peer.told(ReplicaEffect.Emit.class).get(1).items().get(0);
+        assertThat(claimed.data()).isEqualTo(expected);
+        Operation finish =
+                new RecipeOperation.Finish(QUEUE.path(), claimed.element(), claimed.token(), outcome, 0L, 0L, reason);
+        assertThat(peer.ask(new ClientRequest.Multi(List.of(finish), new WriteStamp(session, 2, 1))))
+                .isInstanceOf(ServerReply.MultiDone.class);
+    }
+
+    /** Takes the directory's only element through a replay, a compaction, a restart and a backup, and returns its path. */
+    private ZnodePath assertElementSurvives(ZnodePath directory, byte[] data) throws IOException {
+        List<String> names = ((ServerReply.ChildNames)
+                        peer.ask(new ClientRequest.Children(directory, null, null, ReadStamp.NONE)))
+                .names();
+        assertThat(names).hasSize(1);
+        ZnodePath element = directory.child(names.get(0));
+        Map<String, byte[]> expected = Map.of(element.value(), data);
+        assertHas(new SinglePeerOnDisk(files.copy(), false), expected);
+
+        overwriteAll(); // the change log drops its references
+        long before = retiredBytes();
+        peer.clean();
+        assertThat(retiredBytes()).isLessThan(before);
+        files.killProcess();
+        peer = new SinglePeerOnDisk(files, false);
+        assertHas(peer, expected);
+        assertHas(copyOf(peer.recovered.store().pin()), expected);
+        return element;
     }
 
     /** Copies the state as restoring a backup does. */

@@ -7,9 +7,13 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.protocol.ClaimId;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -18,6 +22,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +36,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class TransactionCodecTest {
     private static final WriteStamp STAMP = new WriteStamp(new SessionId(1L << 41 | 5), 8, 3);
+
+    private static final ZnodePath A = ZnodePath.of("/a");
+    private static final Zxid ZXID = new Zxid(9);
+    private static final List<Operation> RECIPES = List.of(
+            new RecipeOperation.Lock(A, LockKind.PERMIT, 3, new byte[] {7}),
+            new RecipeOperation.Unlock(A, ZXID),
+            new RecipeOperation.Held(A, ZXID),
+            new RecipeOperation.Enqueue(A, new byte[] {7}, 2, 3L, 4),
+            new RecipeOperation.Join(A, new byte[] {7}, true),
+            new RecipeOperation.Finish(A, "b", ZXID, Disposition.RETRY, 2L, 3L, null),
+            new RecipeOperation.Finish(A, "b", ZXID, Disposition.FAIL, 0L, 0L, "c"),
+            new RecipeOperation.Leave(A, ZXID, List.of(new ClaimId("b", new Zxid(10)))),
+            new RecipeOperation.Add(A, -2L),
+            new RecipeOperation.Put(A, new byte[] {7}));
 
     static List<Transaction> transactions() {
         List<Operation> operations = new ArrayList<>();
@@ -55,6 +74,7 @@ class TransactionCodecTest {
                 "/t/u", null, CreateMode.EPHEMERAL, null, null, Set.of(CreateOption.PARENTS, CreateOption.OR_GET)));
         operations.add(new Operation.Create(
                 "/t-", null, CreateMode.PERSISTENT_SEQUENTIAL, null, 7L, Set.of(CreateOption.LONG_SEQUENCE)));
+        operations.addAll(RECIPES);
         List<Identity> identities = List.of(Identity.ANYONE, new Identity("x509", "CN=ann"));
         byte[] hash = new byte[32];
         hash[31] = -1;
@@ -72,6 +92,7 @@ class TransactionCodecTest {
                         new Transaction.DeleteContainer(ZnodePath.of("/ü/a"), Zxid.of(3, 4)),
                         new Transaction.DeleteExpired(ZnodePath.of("/ü/a"), 1_234_567_890_123L),
                         new Transaction.TruncateChangeLog(),
+                        new Transaction.Claim(new SessionId(4), 7, A, ZXID, Transaction.Claim.COUNT_MAX, identities),
                         new Transaction.ChangeSettings(new TreeMap<>(Map.of("ü", Long.MIN_VALUE, "b", 2L))))
                 .map(body -> new Transaction(
                         1_700_000_000_123L, new Transaction.Origin(new PeerId(255), Long.MAX_VALUE, 1), body))
@@ -96,7 +117,10 @@ class TransactionCodecTest {
                 .containsExactlyInAnyOrder(Transaction.Body.class.getPermittedSubclasses());
         assertThat(((Transaction.Write) transactions().get(0).body())
                         .operations().stream().<Class<?>>map(Object::getClass).distinct())
-                .containsExactlyInAnyOrder(Operation.class.getPermittedSubclasses());
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Operation.class, RecipeOperation.class)
+                        .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
+                        .filter(kind -> kind != RecipeOperation.class)
+                        .toList());
         assertThat(conditions().stream().<Class<?>>map(Object::getClass).distinct())
                 .containsExactlyInAnyOrder(Condition.class.getPermittedSubclasses());
     }
@@ -134,6 +158,34 @@ class TransactionCodecTest {
             }
             decodeOrMalformed(damaged);
         }
+    }
+
+    /** Journals contain these bytes, so they must never change. */
+    @Test
+    void recipeOperationsAndClaimsKeepTheirBytes() {
+        assertBytes(
+                new Transaction.Claim(new SessionId(4), 7, A, ZXID, 3, List.of(Identity.ANYONE)),
+                "0e",
+                "0000000000000004 0000000000000007 00000002 2f61 0000000000000009 00000003");
+        assertBytes(
+                new Transaction.Write(STAMP, 7, true, RECIPES, List.of(Identity.ANYONE)),
+                "01",
+                "0000020000000005 0000000000000008 0000000000000003 0000000000000007 01 0000000a"
+                        + "0a 00000002 2f61 02 00000003 00000001 07" + "0b 00000002 2f61 0000000000000009"
+                        + "0c 00000002 2f61 0000000000000009"
+                        + "0d 00000002 2f61 00000001 07 00000002 0000000000000003 00000004"
+                        + "0e 00000002 2f61 00000001 07 01"
+                        + "0f 00000002 2f61 00000001 62 0000000000000009 01 0000000000000002 0000000000000003 ffffffff"
+                        + "0f 00000002 2f61 00000001 62 0000000000000009 02 0000000000000000 0000000000000000 00000001 63"
+                        + "10 00000002 2f61 0000000000000009 00000001 00000001 62 000000000000000a"
+                        + "11 00000002 2f61 fffffffffffffffe" + "12 00000002 2f61 00000001 07");
+    }
+
+    private static void assertBytes(Transaction.Body body, String kind, String fields) {
+        String origin = "01 0000000000000001 0000000000000001";
+        String anyone = "00000001 00";
+        assertThat(HexFormat.of().formatHex(TransactionCodec.encode(StateHarness.transaction(2, body))))
+                .isEqualTo(("0000000000000002 01" + kind + origin + fields + anyone).replace(" ", ""));
     }
 
     @Test

@@ -21,6 +21,8 @@ class RequestAuditTest {
                         Routes.ZNODE_WHEN,
                         Routes.ACL_SET,
                         Routes.SUBTREE_DELETE,
+                        Routes.LOCK,
+                        Routes.CONSUME,
                         Routes.AUTHENTICATE,
                         Routes.SETTINGS_CHANGE,
                         Routes.ENSEMBLE_HAND_OVER);

@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.Operation;
@@ -48,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Tests the audit log of a real peer for operators and for clients of both protocols. */
 class AuditLogTest {
@@ -160,6 +163,34 @@ class AuditLogTest {
                         .startsWith("session.open OK")
                         .endsWith("session.close OK"));
         assertThat(lines().toString()).doesNotContain("secret", "private");
+    }
+
+    @Test
+    void locksClaimsAndPutsAreAudited() {
+        FluxkeeperClient client = connect();
+        SharedQueue<String> queue = SharedQueue.of("/q", String.class);
+        client.at("/value").put("private").repeat(1).blockLast(SOON);
+        Locks.of(client)
+                .usingLock("/lock", fence -> queue.put(client, "private"))
+                .blockLast(SOON);
+        queue.consume(client, 1, element -> Mono.just(1)).blockFirst(SOON);
+
+        awaitLines("/value", "znode.create OK", "znode.set OK");
+        awaitLines("/lock", "unlock OK");
+        awaitLines("/q/ready/500-0000000000", "enqueue OK");
+        awaitLines("/q/claims/500-0000000000", "claim OK");
+        awaitLines("/q", "finish OK", "leave OK");
+        List<JsonNode> writes = lines().stream()
+                .filter(line -> line.path("path").asText().startsWith("/"))
+                .toList();
+        client.close().block(SOON);
+        assertThat(writes).map(AuditLogTest::inShort).containsOnlyOnce("lock OK", "join OK");
+        assertThat(writes).allSatisfy(line -> {
+            assertThat(line.get("identities").toString()).contains("digest:ann:x");
+            assertThat(line.get("session")).isNotNull().isEqualTo(writes.get(0).get("session"));
+            assertThat(line.get("zxid").asText()).matches("\\d+:\\d+");
+            assertThat(line.toString()).doesNotContain("private");
+        });
     }
 
     /** The audit log is blocked until the flood is throttled or, without throttling, fully answered. */

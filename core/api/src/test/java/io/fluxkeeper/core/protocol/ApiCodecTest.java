@@ -137,6 +137,28 @@ class ApiCodecTest {
                         PATH, WatchScope.ZNODE, null, null, ChangePosition.after(ZXID), null, false, true, null, null),
                 new ClientRequest.Observe(PATH, 0, new ChangePosition(ZXID, 3), PATH, true, SESSION, ZXID),
                 new ClientRequest.Observe(PATH, null, null, null, false, null, null),
+                new ClientRequest.Multi(
+                        List.of(
+                                new RecipeOperation.Lock(PATH, LockKind.PERMIT, 2, DATA),
+                                new RecipeOperation.Unlock(PATH, ZXID),
+                                new RecipeOperation.Held(PATH, ZXID),
+                                new RecipeOperation.Enqueue(PATH, DATA, 7, RecipeOperation.DELAY_MILLIS_MAX, 9),
+                                new RecipeOperation.Join(PATH, DATA, true),
+                                new RecipeOperation.Finish(
+                                        PATH, "e", ZXID, RecipeOperation.Disposition.RETRY, 1L, 2L, null),
+                                new RecipeOperation.Finish(
+                                        PATH, "e", ZXID, RecipeOperation.Disposition.FAIL, 0L, 0L, "why"),
+                                new RecipeOperation.Leave(PATH, ZXID, List.of(new ClaimId("e", ZXID))),
+                                new RecipeOperation.Add(PATH, Long.MIN_VALUE),
+                                new RecipeOperation.Put(PATH, DATA),
+                                new RecipeOperation.Put(PATH, null)),
+                        STAMP),
+                new RecipeRequest.Lock(
+                        List.of(new RecipeRequest.Target(PATH, LockKind.PERMIT, 2, 3)), DATA, STAMP, null, null),
+                new RecipeRequest.Lock(
+                        List.of(new RecipeRequest.Target(PATH, LockKind.SHARED, 1, 1)), null, null, SESSION, ZXID),
+                new RecipeRequest.Consume(PATH, DATA, true, List.of(), STAMP, null, null),
+                new RecipeRequest.Consume(PATH, null, false, List.of(new ClaimId("e", ZXID)), null, SESSION, ZXID),
                 new ClientRequest.EnsembleStatus(),
                 new ClientRequest.ListMembers(),
                 new ClientRequest.ListSettings(),
@@ -168,6 +190,7 @@ class ApiCodecTest {
                                 new OperationResult.DataSet(STAT, new Previous(DATA, STAT)),
                                 new OperationResult.Deleted(new Previous(null, STAT)),
                                 new OperationResult.Checked(),
+                                new OperationResult.Added(Long.MIN_VALUE),
                                 new OperationResult.AclSet(STAT))),
                 new ServerReply.Data(ZXID, DATA, STAT),
                 new ServerReply.Data(ZXID, null, STAT),
@@ -243,6 +266,12 @@ class ApiCodecTest {
                 new ServerReply.Refused(ZXID, ErrorCode.BAD_VERSION, "/a", "no", 3, 1L, Long.MAX_VALUE, null),
                 new ServerReply.Refused(
                         ZXID, ErrorCode.SUBSCRIBER_STALLED, null, "no", null, null, null, new ChangePosition(ZXID, 1)),
+                new RecipeItem.Queued(ZXID.next(), ZXID),
+                new RecipeItem.Granted(ZXID.next(), ZXID, List.of(PATH)),
+                new RecipeItem.Lost(ZXID.next(), ZXID),
+                new RecipeItem.Joined(ZXID.next(), ZXID),
+                new RecipeItem.Claimed(ZXID.next(), "e", ZXID, 2, 3, DATA),
+                new RecipeItem.Claimed(ZXID.next(), "e", ZXID, 0, 1, null),
                 new WatchItem.Started(ZXID),
                 new WatchItem.Changed(ZXID, 2, true, EventType.DATA_CHANGED, PATH, STAT, DATA),
                 new WatchItem.Changed(ZXID, 2, false, EventType.DELETED, PATH, null, null),
@@ -294,6 +323,7 @@ class ApiCodecTest {
                 Condition.class)) {
             collectRecords(family, permitted);
         }
+        permitted.remove(RecipeItem.End.class); // never sent
         assertThat(permitted).hasSizeGreaterThan(30);
         assertThat(seen).containsAll(permitted);
     }
@@ -473,8 +503,8 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl
-            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl
+            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, put
+            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, put
             {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: required field 'path' is missing
             {"operations":[{"path":"/","op":"create"}]} | BAD_ARGUMENTS | operations[0]: cannot create the root znode /: it always exists
             {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; valid fields: path, version

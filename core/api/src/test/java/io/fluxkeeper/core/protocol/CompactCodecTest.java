@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -52,7 +53,9 @@ class CompactCodecTest {
         assertThat(requests().map(Routes::of).collect(Collectors.toSet())).isEqualTo(CompactCodec.ROUTES);
         assertThat(replies().map(Object::getClass).collect(Collectors.toSet()))
                 .isEqualTo(CompactCodec.ROUTES.stream().map(Routes.Route::reply).collect(Collectors.toSet()));
-        assertThat(CompactCodec.ROUTES).hasSize(Routes.ALL.size() - 2).doesNotContain(Routes.WATCH, Routes.OBSERVE);
+        assertThat(CompactCodec.ROUTES)
+                .hasSize(Routes.ALL.size() - 4)
+                .doesNotContain(Routes.WATCH, Routes.OBSERVE, Routes.LOCK, Routes.CONSUME);
     }
 
     /** A route's encoding is frozen once it is released, so a new route must not get JSON by accident. */
@@ -196,6 +199,52 @@ class CompactCodecTest {
                 stamp + a + "00000001 62 00000064 01 0000000000000007");
         assertForm(new ClientRequest.Children(A, null, null, ReadStamp.NONE), stamp + a + "ffffffff ffffffff 00");
         assertForm(new ClientRequest.Unpin(7), "0000000000000007");
+    }
+
+    @Test
+    void recipeOperationsHaveTheDocumentedForm() {
+        assertOperation(new RecipeOperation.Lock(A, LockKind.EXCLUSIVE, 1, null), "0a", "00 00000001 ffffffff");
+        assertOperation(new RecipeOperation.Lock(A, LockKind.SHARED, 1, null), "0a", "01 00000001 ffffffff");
+        assertOperation(
+                new RecipeOperation.Lock(A, LockKind.PERMIT, 3, new byte[] {7}), "0a", "02 00000003 00000001 07");
+        assertOperation(new RecipeOperation.Unlock(A, ZXID), "0b", "0000000000000009");
+        assertOperation(new RecipeOperation.Held(A, ZXID), "0c", "0000000000000009");
+        assertOperation(
+                new RecipeOperation.Enqueue(A, new byte[] {7}, 2, 3L, 4),
+                "0d",
+                "00000001 07 00000002 0000000000000003 00000004");
+        assertOperation(new RecipeOperation.Join(A, new byte[] {7}, true), "0e", "00000001 07 01");
+        assertOperation(
+                new RecipeOperation.Finish(A, "b", ZXID, Disposition.DONE, 0L, 0L, null),
+                "0f",
+                "00000001 62 0000000000000009 00 0000000000000000 0000000000000000 ffffffff");
+        assertOperation(
+                new RecipeOperation.Finish(A, "b", ZXID, Disposition.RETRY, 2L, 3L, null),
+                "0f",
+                "00000001 62 0000000000000009 01 0000000000000002 0000000000000003 ffffffff");
+        assertOperation(
+                new RecipeOperation.Finish(A, "b", ZXID, Disposition.FAIL, 0L, 0L, "c"),
+                "0f",
+                "00000001 62 0000000000000009 02 0000000000000000 0000000000000000 00000001 63");
+        assertOperation(
+                new RecipeOperation.Finish(A, "b", ZXID, Disposition.RELEASE, 0L, 0L, null),
+                "0f",
+                "00000001 62 0000000000000009 03 0000000000000000 0000000000000000 ffffffff");
+        assertOperation(
+                new RecipeOperation.Leave(A, ZXID, List.of(new ClaimId("b", new Zxid(10)))),
+                "10",
+                "0000000000000009 00000001 00000001 62 000000000000000a");
+        assertOperation(new RecipeOperation.Add(A, -2L), "11", "fffffffffffffffe");
+        assertOperation(new RecipeOperation.Put(A, new byte[] {7}), "12", "00000001 07");
+        assertForm(
+                new ServerReply.MultiDone(ZXID, List.of(new OperationResult.Added(7))),
+                "05 0000000000000009 00000001 0d 0000000000000007");
+    }
+
+    private static void assertOperation(Operation operation, String kind, String afterPath) {
+        assertForm(
+                new ClientRequest.Multi(List.of(operation), STAMP),
+                "0000000000000005 0000000000000003 0000000000000001 00000001" + kind + "00000002 2f61" + afterPath);
     }
 
     /** These messages may gain fields, and are too rare for their size to matter. */

@@ -37,6 +37,7 @@ class WriteReplyCodecTest {
                                 new OperationResult.DataSet(STAT),
                                 new OperationResult.Deleted(),
                                 new OperationResult.Checked(),
+                                new OperationResult.Added(Long.MIN_VALUE),
                                 new OperationResult.SubtreeDeleted(1_000, true),
                                 new OperationResult.AclSet(STAT))),
                 new ServerReply.AclSet(ZXID, STAT),

@@ -30,7 +30,16 @@ final class RSocketFloods {
     private RSocketFloods() {}
 
     static List<Flood> all() {
-        return Stream.of(sessions(), writes(), reads(), streams(), administration(), frames())
+        return Stream.of(
+                        sessions(),
+                        writes(),
+                        reads(),
+                        streams(),
+                        locks(),
+                        queues(),
+                        values(),
+                        administration(),
+                        frames())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -214,6 +223,94 @@ final class RSocketFloods {
                         s -> "{'data':true,'path':'/a','shown':'" + s.longestPath() + "','from':{'zxid':'0'}}"));
     }
 
+    private static List<Flood> locks() {
+        return List.of(
+                accepted(
+                                "lock",
+                                "recipe with many waiters",
+                                s -> "{" + stamp(s) + ",'locks':[" + at(SCRATCH + "/lock") + "]}")
+                        .times(500),
+                accepted(
+                                "lock",
+                                "recipe with the most locks and the largest data",
+                                s -> "{" + stamp(s) + ",'nodeData':'" + "A".repeat(5_460) + "','locks':["
+                                        + list(900, i -> at(child(s))) + "]}")
+                        .times(10),
+                accepted(
+                                "lock",
+                                "recipe with the most permits on a long path",
+                                s -> "{" + stamp(s) + ",'locks':[{'path':'" + recipe(s)
+                                        + "','kind':'PERMIT','permits':900,'permitsMax':900}]}")
+                        .times(20),
+                refused(
+                        "lock",
+                        "recipe with the longest path",
+                        s -> "{" + stamp(s) + ",'locks':[" + at(s.longestPath()) + "]}"),
+                accepted(
+                                "znode.multi",
+                                "recipe lock, most permits",
+                                s -> multi(s, 1, "lock", child(s), "'kind':'PERMIT','permits':900"))
+                        .times(20),
+                accepted(
+                                "znode.multi",
+                                "recipe unlock, most operations",
+                                s -> multi(s, 1_000, "unlock", child(s), "'token':'7'"))
+                        .times(20),
+                refused(
+                        "znode.multi",
+                        "recipe held, longest path",
+                        s -> multi(s, 1, "held", s.longestPath(), "'token':'7'")));
+    }
+
+    private static List<Flood> queues() {
+        Function<Flood.Sender, String> largest =
+                s -> multi(s, 1, "enqueue", recipe(s), "'data':'" + "A".repeat(s.bytesMax - 2_000) + "'");
+        Function<Flood.Sender, String> consume = s -> "{" + stamp(s) + ",'path':'" + recipe(s) + "'}";
+        return List.of(
+                accepted("consume", "recipe with many consumers", consume).times(500),
+                accepted("consume", "recipe with the largest elements", consume)
+                        .after(10, "znode.multi", json(largest))
+                        .times(10),
+                accepted("consume", "recipe with many elements", consume)
+                        .after(5, "znode.multi", json(s -> multi(s, 25, "enqueue", recipe(s), "'delayMillis':1")))
+                        .times(10),
+                refused(
+                        "consume",
+                        "recipe resumed with the most claims",
+                        s -> "{'path':'/none','session':'" + s.session + "','token':'7','held':" + claims(s) + "}"),
+                accepted("znode.multi", "recipe enqueue, largest data", largest),
+                accepted(
+                        "znode.multi",
+                        "recipe join, largest data",
+                        s -> multi(s, 1, "join", child(s), "'data':'" + data(s) + "'")),
+                refused(
+                        "znode.multi",
+                        "recipe finish, longest name",
+                        s -> multi(s, 1, "finish", child(s), "'token':'7','element':'" + data(s) + "'")),
+                accepted(
+                        "znode.multi",
+                        "recipe leave, most claims",
+                        s -> multi(s, 1, "leave", child(s), "'token':'7','keep':" + claims(s))));
+    }
+
+    private static List<Flood> values() {
+        return List.of(
+                accepted(
+                                "znode.multi",
+                                "recipe add, most operations",
+                                s -> multi(s, 1_000, "add", child(s), "'amount':1"))
+                        .times(20),
+                accepted(
+                        "znode.multi",
+                        "recipe put, largest data",
+                        s -> multi(s, 1, "put", child(s), "'data':'" + data(s) + "'")),
+                accepted(
+                                "znode.multi",
+                                "recipe put, deep path",
+                                s -> multi(s, 1, "put", child(s) + "/d".repeat(900), "'data':''"))
+                        .times(3));
+    }
+
     private static List<Flood> administration() {
         List<Flood> rows = new ArrayList<>();
         for (String route : List.of("ensemble.status", "ensemble.members", "settings.list", "peer.measure")) {
@@ -296,6 +393,20 @@ final class RSocketFloods {
     private static String largeReply(Flood.Sender s) {
         String set = "{'op':'set','path':'" + SMALL + "','previous':true,'data':'" + "A".repeat(680) + "'}";
         return "{" + stamp(s) + ",'operations':[" + list(Math.min(1_000, s.bytesMax / set.length()), i -> set) + "]}";
+    }
+
+    private static String multi(Flood.Sender s, int count, String op, String path, String fields) {
+        return "{" + stamp(s) + ",'operations':["
+                + list(count, i -> "{'op':'" + op + "','path':'" + path + "'," + fields + "}") + "]}";
+    }
+
+    /** The session's lock or queue, whose path is nearly as long as allowed. */
+    private static String recipe(Flood.Sender s) {
+        return SCRATCH + "/" + s.session + "r".repeat(2_000);
+    }
+
+    private static String claims(Flood.Sender s) {
+        return "[" + list(Math.min(10_000, s.bytesMax / 32), i -> "{'element':'" + i + "','token':'7'}") + "]";
     }
 
     private static String manyFields() {
