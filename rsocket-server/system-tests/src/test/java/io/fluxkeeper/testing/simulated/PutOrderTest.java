@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -98,29 +99,25 @@ class PutOrderTest {
         return ensemble.await(Flux.merge(first.then(Mono.<T>empty()), second).singleOrEmpty());
     }
 
-    @Test
-    void aPutIsOneTransactionAndPutsArePipelined() {
-        Simulation.peers(3)
-                .semanticsVersion(SemanticsVersion.CONDITIONS)
-                .seed(1)
-                .run(ensemble -> {
-                    ensemble.runFor(Duration.ofSeconds(1));
-                    FluxkeeperClient client = ensemble.client();
-                    Zxid before = client.lastSeen();
-                    assertThat(ensemble.await(client.at("/a/b/c").put("x")).czxid())
-                            .isEqualTo(before.next());
+    @ParameterizedTest
+    @ValueSource(ints = {SemanticsVersion.CONDITIONS, SemanticsVersion.RECIPES})
+    void aPutIsOneTransactionAndPutsArePipelined(int version) {
+        Simulation.peers(3).semanticsVersion(version).seed(1).run(ensemble -> {
+            ensemble.runFor(Duration.ofSeconds(1));
+            FluxkeeperClient client = ensemble.client();
+            ensemble.await(client.at("/first").put("x")); // learns which operations the ensemble has
+            Zxid before = client.lastSeen();
+            assertThat(ensemble.await(client.at("/a/b/c").put("x")).czxid()).isEqualTo(before.next());
 
-                    Flux<ZnodeHandle> znodes = Flux.range(100, 200).map(i -> client.at("/many/" + i));
-                    long together = ensemble.await(znodes.flatMap(znode -> znode.put("x"))
-                                    .count()
-                                    .elapsed())
-                            .getT1();
-                    long oneByOne = ensemble.await(znodes.concatMap(znode -> znode.put("x"))
-                                    .count()
-                                    .elapsed())
-                            .getT1();
-                    assertThat(together).isLessThan(oneByOne / 5);
-                });
+            Flux<ZnodeHandle> znodes = Flux.range(100, 200).map(i -> client.at("/many/" + i));
+            long together = ensemble.await(
+                            znodes.flatMap(znode -> znode.put("x")).count().elapsed())
+                    .getT1();
+            long oneByOne = ensemble.await(
+                            znodes.concatMap(znode -> znode.put("x")).count().elapsed())
+                    .getT1();
+            assertThat(together).isLessThan(oneByOne / 5);
+        });
     }
 
     @Test
