@@ -50,7 +50,7 @@ class NewerDataVersionsTest {
                 out -> out.writeLong(SemanticsVersion.FOUNDING),
                 out -> out.writeLong(99));
 
-        assertRefused("The state file state-0000000000000000.mv has format 100; this version reads formats 2 to 7:"
+        assertRefused("The state file state-0000000000000000.mv has format 100; this version reads formats 2 to 8:"
                 + " start a newer version.");
     }
 

@@ -271,8 +271,8 @@ public final class Mutants {
                     "watch before data",
                     "replica/Applier",
                     "        watches.applied(entry.zxid(), applied.changes());\n        fifo.applied(applied.changes());\n"
-                            + "        sessions.executed(applied);\n        writes.executed(applied);\n",
-                    "        sessions.executed(applied);\n        writes.executed(applied);\n"
+                            + "        recipes.executed(applied);\n        sessions.executed(applied);\n        writes.executed(applied);\n",
+                    "        recipes.executed(applied);\n        sessions.executed(applied);\n        writes.executed(applied);\n"
                             + "        watches.applied(entry.zxid(), applied.changes());\n        fifo.applied(applied.changes());\n"),
             Mutant.of(
                     "a slow watch misses the event that it was too slow for",
@@ -400,7 +400,7 @@ public final class Mutants {
                     "event before reply, one-shot watches",
                     "replica/Applier",
                     "        fifo.applied(applied.changes());\n        sessions.executed(applied);\n        writes.executed(applied);\n",
-                    "        sessions.executed(applied);\n        writes.executed(applied);\n        fifo.applied(applied.changes());\n"),
+                    "        recipes.executed(applied);\n        sessions.executed(applied);\n        writes.executed(applied);\n        fifo.applied(applied.changes());\n"),
             Mutant.of(
                     "a one-shot watch tells twice",
                     "one-shot watches",
