@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.memory.MemoryBudgets;
@@ -170,8 +170,8 @@ class AuditLogTest {
         FluxkeeperClient client = connect();
         SharedQueue<String> queue = SharedQueue.of("/q", String.class);
         client.at("/value").put("private").repeat(1).blockLast(SOON);
-        Locks.of(client)
-                .usingLock("/lock", fence -> queue.put(client, "private"))
+        DistributedLock.of("/lock")
+                .using(client, fence -> queue.put(client, "private"))
                 .blockLast(SOON);
         queue.consume(client, 1, element -> Mono.just(1)).blockFirst(SOON);
 

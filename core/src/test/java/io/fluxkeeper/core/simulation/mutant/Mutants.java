@@ -399,7 +399,7 @@ public final class Mutants {
                     "an event comes after the reply that shows its change",
                     "event before reply, one-shot watches",
                     "replica/Applier",
-                    "        fifo.applied(applied.changes());\n        sessions.executed(applied);\n        writes.executed(applied);\n",
+                    "        fifo.applied(applied.changes());\n        recipes.executed(applied);\n        sessions.executed(applied);\n        writes.executed(applied);\n",
                     "        recipes.executed(applied);\n        sessions.executed(applied);\n        writes.executed(applied);\n        fifo.applied(applied.changes());\n"),
             Mutant.of(
                     "a one-shot watch tells twice",
