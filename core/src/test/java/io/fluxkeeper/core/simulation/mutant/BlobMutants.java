@@ -73,7 +73,7 @@ final class BlobMutants {
                             "the answer to a failed read leaves",
                             HEALS,
                             "replica/Replica",
-                            "values.failed(input.number(), watches::cancel);",
+                            "values.failed(input.number(), Replica.this::cancel);",
                             ""),
                     Mutant.of(
                             "the scrubber reports nothing",

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.simulation.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import org.junit.jupiter.api.Test;
 
@@ -13,13 +14,15 @@ class MutantsTest {
     @Test
     void everyMutantMatchesTheCurrentSource() {
         assertThat(Mutants.ALL).hasSizeGreaterThanOrEqualTo(20);
-        for (Mutant mutant : Mutants.ALL) {
-            assertThat(MutantLoader.sources(mutant)).as(mutant.name()).isNotEmpty();
-        }
+        assertAll(Mutants.ALL.stream()
+                .map(mutant -> () -> assertThat(MutantLoader.sources(mutant))
+                        .as(mutant.name())
+                        .isNotEmpty()));
         assertThat(PaxosMutants.ALL).hasSizeGreaterThanOrEqualTo(20);
-        for (Mutant mutant : PaxosMutants.ALL) {
-            assertThat(MutantLoader.sources(mutant)).as(mutant.name()).isNotEmpty();
-        }
+        assertAll(PaxosMutants.ALL.stream()
+                .map(mutant -> () -> assertThat(MutantLoader.sources(mutant))
+                        .as(mutant.name())
+                        .isNotEmpty()));
     }
 
     @Test
