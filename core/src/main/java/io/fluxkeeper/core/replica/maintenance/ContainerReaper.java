@@ -3,7 +3,6 @@ package io.fluxkeeper.core.replica.maintenance;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.write.LeaderSequencer;
-import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.Znode;
@@ -15,13 +14,12 @@ import org.jspecify.annotations.Nullable;
  * If a proposal is lost, for example in a leader change, a later scan finds the container again.
  */
 public final class ContainerReaper implements ReplicaProcessor {
-    /** Limits the deletions proposed per tick, so that client writes have priority. */
-    static final int DELETIONS_PER_TICK_MAX = 16;
 
     private static final String SCAN_START = "";
 
     private final ReplicaContext context;
     private final LeaderSequencer sequencer;
+    private final DeletionPace pace;
 
     /**
      * The tick at which the last scan started. Before the first scan, it is the tick at which this peer became leader.
@@ -34,6 +32,7 @@ public final class ContainerReaper implements ReplicaProcessor {
     public ContainerReaper(ReplicaContext context, LeaderSequencer sequencer) {
         this.context = context;
         this.sequencer = sequencer;
+        this.pace = new DeletionPace(context, sequencer);
     }
 
     @Override
@@ -64,8 +63,8 @@ public final class ContainerReaper implements ReplicaProcessor {
      */
     private @Nullable String proposeDeletions(String after) {
         String last = after;
-        int left = DELETIONS_PER_TICK_MAX;
-        for (String path : context.state.tree().emptiedContainers(after, DELETIONS_PER_TICK_MAX)) {
+        int left = pace.nextTick();
+        for (String path : context.state.tree().emptiedContainers(after, left)) {
             if (!propose(context.state, path)) {
                 return last; // the leader cannot accept more proposals now
             }
@@ -80,9 +79,6 @@ public final class ContainerReaper implements ReplicaProcessor {
         if (container == null) {
             return true;
         }
-        Transaction.Origin origin = context.ownOrigin();
-        Transaction.Body body = new Transaction.DeleteContainer(new ZnodePath(path), container.pzxid());
-        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, state, context.effects)
-                != null;
+        return pace.propose(new Transaction.DeleteContainer(new ZnodePath(path), container.pzxid()));
     }
 }

@@ -3,7 +3,6 @@ package io.fluxkeeper.core.replica.maintenance;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.write.LeaderSequencer;
-import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.ZnodeTree.Expiry;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -14,13 +13,12 @@ import java.util.List;
  * lost, the next scan finds the znode again.
  */
 public final class TtlReaper implements ReplicaProcessor {
-    /** Limits the deletions proposed per tick, so that client writes have priority. */
-    static final int DELETIONS_PER_TICK_MAX = 16;
 
     private static final int SCAN_INTERVAL_MILLIS = 1_000;
 
     private final ReplicaContext context;
     private final LeaderSequencer sequencer;
+    private final DeletionPace pace;
     private long nextScanTick;
 
     /** The position of the current scan. */
@@ -29,6 +27,7 @@ public final class TtlReaper implements ReplicaProcessor {
     public TtlReaper(ReplicaContext context, LeaderSequencer sequencer) {
         this.context = context;
         this.sequencer = sequencer;
+        this.pace = new DeletionPace(context, sequencer);
     }
 
     @Override
@@ -39,23 +38,21 @@ public final class TtlReaper implements ReplicaProcessor {
                 || !context.broadcast.hasDiskReserve()) {
             return;
         }
-        List<Expiry> expired = context.state.tree().expired(context.nowMillis, last, DELETIONS_PER_TICK_MAX);
+        int limit = pace.nextTick();
+        List<Expiry> expired = context.state.tree().expired(context.nowMillis, last, limit);
         for (Expiry expiry : expired) {
             if (!propose(expiry)) {
                 return; // the leader cannot accept more proposals now
             }
             last = expiry;
         }
-        if (expired.size() < DELETIONS_PER_TICK_MAX) {
+        if (expired.size() < limit) {
             last = Expiry.FIRST;
             nextScanTick = context.tick + Math.max(1, SCAN_INTERVAL_MILLIS / context.config.tickMillis());
         }
     }
 
     private boolean propose(Expiry expiry) {
-        Transaction.Origin origin = context.ownOrigin();
-        Transaction.Body body = new Transaction.DeleteExpired(new ZnodePath(expiry.path()), expiry.atMillis());
-        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, context.state, context.effects)
-                != null;
+        return pace.propose(new Transaction.DeleteExpired(new ZnodePath(expiry.path()), expiry.atMillis()));
     }
 }

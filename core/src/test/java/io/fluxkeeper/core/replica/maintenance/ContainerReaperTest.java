@@ -129,13 +129,13 @@ class ContainerReaperTest {
     @Test
     void deletionsAreLimitedPerTickAndProposedOnce() {
         leadsWithContainers();
-        int many = 2 * ContainerReaper.DELETIONS_PER_TICK_MAX + 3;
+        int many = 2 * DeletionPace.PER_TICK_MIN + 3;
         for (int i = 0; i < many; i++) {
             createAndLeave("/c" + i);
         }
 
         peer.ticks(CHECK_TICKS);
-        assertThat(deletions()).hasSize(ContainerReaper.DELETIONS_PER_TICK_MAX);
+        assertThat(deletions()).hasSize(DeletionPace.PER_TICK_MIN);
 
         peer.ticks(5);
         assertThat(deletions()).hasSize(many).doesNotHaveDuplicates();
@@ -169,5 +169,21 @@ class ContainerReaperTest {
                         .singleElement()
                         .satisfies(operation -> assertThat(((Operation.Create) operation).mode())
                                 .isEqualTo(CreateMode.PERSISTENT)));
+    }
+
+    @Test
+    void deletionsSpeedUpWhileTheEnsembleKeepsUp() {
+        leadsWithContainers();
+        long before = peer.state().znodeCount();
+        for (int i = 0; i < 1_000; i++) {
+            createAndLeave("/c" + i);
+        }
+
+        peer.ticks(CHECK_TICKS - 1);
+        for (int tick = 0; tick < 6; tick++) {
+            peer.ticks(1).deliverAll();
+        }
+
+        assertThat(peer.state().znodeCount()).isEqualTo(before);
     }
 }
