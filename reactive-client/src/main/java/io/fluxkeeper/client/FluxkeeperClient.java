@@ -352,6 +352,15 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         return session;
     }
 
+    /**
+     * Makes the path in the error of a recipe's stream relative to this client's root. Not part of the API.
+     *
+     * @hidden
+     */
+    public Throwable relativeError(Throwable failure) {
+        return !root.isNone() && failure instanceof RefusedException refused ? root.relativeError(refused) : failure;
+    }
+
     static BadRequestException badArguments(IllegalArgumentException invalid) {
         return new BadRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(invalid.getMessage()), invalid);
     }

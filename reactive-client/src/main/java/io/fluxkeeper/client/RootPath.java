@@ -96,7 +96,7 @@ record RootPath(ZnodePath top) {
      * Converts the error's path field to a client path. The message keeps the absolute path, because operators search
      * for that path.
      */
-    private FluxkeeperException relativeError(RefusedException failure) {
+    FluxkeeperException relativeError(RefusedException failure) {
         ServerReply.Refused original = failure.refused();
         ServerReply.Refused refused = new ServerReply.Refused(
                 original.zxid(),

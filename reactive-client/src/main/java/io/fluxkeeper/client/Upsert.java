@@ -4,6 +4,7 @@ import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.client.support.Permissions;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -85,7 +86,7 @@ final class Upsert {
 
     private Mono<Stat> asOperation(Accepted accepted, Fallback fallback, Mono<Stat> older) {
         return client.multi()
-                .addAll(List.of(new RecipeOperation.Put(path, data)))
+                .addAll(List.of(new RecipeOperation.Put(path, NullableBytes.of(data))))
                 .run()
                 .map(outcome -> {
                     accepted.operation = true;

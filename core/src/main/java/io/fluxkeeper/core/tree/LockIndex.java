@@ -58,7 +58,9 @@ public final class LockIndex {
         int countBefore(Section section, int number, int limit) {
             long first = (long) number + Integer.MIN_VALUE;
             int count = count(section, first, number, limit);
-            return number >= 0 ? count : count + count(section, (int) first, Long.MAX_VALUE, limit - count);
+            return number >= 0
+                    ? count
+                    : count + count(section, first + (1L << Integer.SIZE), Long.MAX_VALUE, limit - count);
         }
 
         int count(Section section, long from, long to, int limit) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.layout.QueueLayout;
@@ -93,6 +94,6 @@ public final class RecipeGrowth {
     }
 
     private static Operation create(ZnodePath path, byte @Nullable [] data, CreateMode mode) {
-        return new Operation.Create(path.value(), data, mode, null, null, PARENTS);
+        return new Operation.Create(path.value(), NullableBytes.of(data), mode, null, null, PARENTS);
     }
 }

@@ -79,8 +79,8 @@ final class ConsumerStream extends RecipeStream {
     void start() {
         streams.send(this, new RecipeItem.Joined(context.state.applied(), token));
         undelivered.addAll(new QueueScan(context.state.tree(), queue).claimsOf(session, token));
-        undelivered.removeAll(new HashSet<>(received));
         dispatcher.add(this);
+        undelivered.removeAll(new HashSet<>(received));
     }
 
     /** Sends an error rather than an item, because a busy consumer has no demand. */

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.RequestDispatcher;
 import io.fluxkeeper.core.replica.context.InternalReplyHandle;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
@@ -20,9 +21,12 @@ import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.QueueScan;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -55,6 +59,9 @@ final class QueueDispatcher {
 
         /** The consumers with claims in flight. */
         final Set<ConsumerStream> claiming = new LinkedHashSet<>();
+
+        /** The consumer's token for each element that is claimed here. */
+        final Map<String, Zxid> owners = new HashMap<>();
 
         int untilEmpty;
         long changes;
@@ -91,6 +98,7 @@ final class QueueDispatcher {
     void add(ConsumerStream consumer) {
         Queue queue = queues.computeIfAbsent(consumer.queue.path().value(), first -> new Queue(consumer.queue));
         queue.consumers.put(consumer.token, consumer);
+        consumer.undelivered.forEach(claim -> queue.owners.put(claim.element(), consumer.token));
         queue.untilEmpty += consumer.untilEmpty ? 1 : 0;
         changed.add(queue);
         creditChanged(consumer);
@@ -125,7 +133,7 @@ final class QueueDispatcher {
     }
 
     /** Notes a change of an element, claim or consumer, all of which are two levels below their queue. */
-    void changed(Change change) {
+    void changed(Change change, Transaction.Body by) {
         String path = change.path().value();
         int end = queues.isEmpty() ? -1 : path.lastIndexOf('/', path.lastIndexOf('/') - 1);
         Queue queue = end < 0 ? null : queues.get(path.substring(0, Math.max(1, end)));
@@ -133,6 +141,26 @@ final class QueueDispatcher {
             queue.changes++;
             queue.pauseTicks = 0;
             changed.add(queue);
+            if (change.type() == ChangeType.DELETED && queue.layout.claims().contains(change.path())) {
+                claimDeleted(queue, change.path(), by);
+            }
+        }
+    }
+
+    /** Tells a consumer that another session has deleted its claim, since the element can now get a second consumer. */
+    private void claimDeleted(Queue queue, ZnodePath claim, Transaction.Body by) {
+        ConsumerStream owner = queue.consumers.get(queue.owners.remove(claim.name()));
+        WriteStamp stamp = by.stamp();
+        if (owner != null
+                && !(by instanceof Transaction.ExpireSession)
+                && (stamp == null || !stamp.session().equals(owner.session))) {
+            streams.fail(
+                    owner,
+                    Refused.at(
+                            context.state.applied(),
+                            ErrorCode.NO_NODE,
+                            claim.value(),
+                            "another client has deleted the claim " + claim));
         }
     }
 
@@ -140,10 +168,11 @@ final class QueueDispatcher {
     void claimed(Transaction.Claim claim, ServerReply.MultiDone done) {
         Queue queue = queues.get(claim.queue().value());
         ConsumerStream consumer = queue == null ? null : queue.consumers.get(claim.consumer());
-        if (consumer != null && !done.results().isEmpty()) {
+        if (queue != null && consumer != null && !done.results().isEmpty()) {
             for (OperationResult result : done.results()) {
-                consumer.undelivered.add(
-                        new ClaimId(((OperationResult.Created) result).path().name(), done.zxid()));
+                String element = ((OperationResult.Created) result).path().name();
+                consumer.undelivered.add(new ClaimId(element, done.zxid()));
+                queue.owners.put(element, consumer.token);
             }
             streams.wake(consumer);
         }

@@ -225,7 +225,7 @@ public final class RecipeStreams implements ReplicaProcessor {
             if (change.type() == ChangeType.DELETED) {
                 deleted(change.path(), transaction.body());
             }
-            queues.changed(change);
+            queues.changed(change, transaction.body());
         }
         WriteStamp stamp = transaction.body().stamp();
         if (stamp != null && !byPendingWrite.isEmpty()) {

@@ -1,10 +1,12 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnerData;
 import io.fluxkeeper.client.recipe.support.ServiceStream;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -20,6 +22,7 @@ import reactor.util.context.Context;
 /** Contends for a lock with one {@code lock} stream, and releases it with one write. */
 final class ServiceLock implements LockAttempt, ServiceStream.Owner {
     private final LockSpec spec;
+    private final FluxkeeperClient client;
     private final ZnodePath root;
     private final Listener listener;
     private final byte[] data;
@@ -27,7 +30,8 @@ final class ServiceLock implements LockAttempt, ServiceStream.Owner {
 
     ServiceLock(LockSpec spec, LeaseTimer lease, Listener listener) {
         this.spec = spec;
-        this.root = lease.client().root();
+        this.client = lease.client();
+        this.root = client.root();
         this.listener = listener;
         this.data = OwnerData.newFor(spec.holder());
         this.stream = new ServiceStream(lease, this);
@@ -43,7 +47,7 @@ final class ServiceLock implements LockAttempt, ServiceStream.Owner {
         List<RecipeRequest.Target> locks = root.isRoot()
                 ? spec.parts()
                 : spec.parts().stream().map(this::absolute).toList();
-        return new RecipeRequest.Lock(locks, stamp == null ? null : data, stamp, session, token);
+        return new RecipeRequest.Lock(locks, NullableBytes.of(stamp == null ? null : data), stamp, session, token);
     }
 
     private RecipeRequest.Target absolute(RecipeRequest.Target lock) {
@@ -76,7 +80,7 @@ final class ServiceLock implements LockAttempt, ServiceStream.Owner {
 
     @Override
     public void onEnd(@Nullable Throwable failure) {
-        listener.onLost(failure);
+        listener.onLost(failure == null ? null : client.relativeError(failure));
     }
 
     @Override

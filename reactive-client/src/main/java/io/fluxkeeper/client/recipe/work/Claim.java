@@ -199,9 +199,13 @@ public final class Claim {
     }
 
     private Mono<Void> commit(List<Operation> ending, List<UnaryOperator<MultiBuilder>> writes) {
-        MultiBuilder multi = source.session.multi().addAll(ending);
+        MultiBuilder fenced = source.session.multi().addAll(ending);
+        MultiBuilder multi = fenced;
         for (UnaryOperator<MultiBuilder> write : writes) {
-            write.apply(multi);
+            multi = write.apply(multi);
+        }
+        if (multi != fenced) {
+            throw new IllegalArgumentException("onCommit must return the builder that it was given");
         }
         return multi.run()
                 .then()

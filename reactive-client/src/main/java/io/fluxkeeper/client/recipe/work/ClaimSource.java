@@ -50,7 +50,7 @@ abstract class ClaimSource {
         Fallback fallback = Fallback.of(lease.client());
         Flux<Claim> assembled = Flux.create(sink -> new AssembledClaims(spec, lease, sink).open());
         Flux<Claim> served = Flux.create(sink -> new ServiceClaims(spec, lease, sink).open());
-        String queue = lease.client().root().resolve(spec.queue().path()).value();
+        String queue = spec.queue().path().value();
         // An ACL that was written for older clients may forbid adding the directory of consumers to the queue.
         Predicate<Throwable> cannotRegister = failure -> failure instanceof RefusedException refused
                 && refused.code() == ErrorCode.NO_AUTH

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.recipe.support.OwnerData;
 import io.fluxkeeper.client.recipe.support.ServiceStream;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClaimId;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeItem;
@@ -44,7 +45,7 @@ final class ServiceClaims extends ClaimSource implements ServiceStream.Owner {
     public RecipeRequest request(@Nullable WriteStamp stamp, @Nullable SessionId id, @Nullable Zxid token) {
         return new RecipeRequest.Consume(
                 session.root().resolve(spec.queue().path()),
-                stamp == null ? null : data,
+                NullableBytes.of(stamp == null ? null : data),
                 spec.untilEmpty(),
                 idsOf(held()),
                 stamp,
@@ -69,14 +70,20 @@ final class ServiceClaims extends ClaimSource implements ServiceStream.Owner {
 
     @Override
     public void onEnd(@Nullable Throwable failure) {
-        if (failure instanceof NoNodeException) {
-            held().forEach(Claim::revoke); // the queue was deleted, or restored from a backup
-        }
         if (failure == null) {
             sink.complete();
-        } else {
-            sink.error(failure);
+            return;
         }
+        Throwable relative = session.relativeError(failure);
+        if (relative instanceof NoNodeException gone) {
+            // Either one claim was deleted, or the whole queue was deleted or restored from a backup.
+            String claims = spec.queue().claims() + "/";
+            String path = String.valueOf(gone.path());
+            held().stream()
+                    .filter(claim -> !path.startsWith(claims) || path.equals(claims + claim.name()))
+                    .forEach(Claim::revoke);
+        }
+        sink.error(relative);
     }
 
     @Override

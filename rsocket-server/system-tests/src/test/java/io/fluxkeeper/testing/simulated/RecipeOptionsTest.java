@@ -237,4 +237,22 @@ class RecipeOptionsTest {
             ensemble.runUntil(process::isDone);
         });
     }
+
+    @Test
+    void deletingAClaimCancelsOnlyItsWork() {
+        simulate(7, (ensemble, operator) -> {
+            List<Integer> cancelled = new ArrayList<>();
+            ensemble.start(
+                    "a",
+                    options -> options.root("/app"),
+                    client -> QUEUE.put(client, 0)
+                            .then(QUEUE.put(client, 1))
+                            .thenMany(QUEUE.consume(client, 2, n -> Mono.never().doOnCancel(() -> cancelled.add(n)))));
+            ensemble.runFor(ofSeconds(1));
+            ensemble.await(operator.at("/app/queue/claims/500-0000000001").delete());
+            ensemble.runFor(ofSeconds(1));
+
+            assertThat(cancelled).containsExactly(1);
+        });
+    }
 }
