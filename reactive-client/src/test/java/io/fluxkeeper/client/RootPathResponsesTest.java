@@ -50,6 +50,7 @@ class RootPathResponsesTest {
             OperationResult.Deleted.class,
             OperationResult.SubtreeDeleted.class,
             OperationResult.Checked.class,
+            OperationResult.Added.class,
             OperationResult.AclSet.class,
             ReadResult.Data.class,
             ReadResult.Existence.class,

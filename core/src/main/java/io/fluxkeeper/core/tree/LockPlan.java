@@ -3,6 +3,7 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.LockDirectory;
 import io.fluxkeeper.core.layout.LockNodeName;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -48,6 +49,12 @@ final class LockPlan {
 
     /** Needs no permission, because closing the session would delete the same znodes. */
     OperationResult unlock(RecipeOperation.Unlock unlock) {
+        if (steps.owned(unlock.path(), unlock.token()) != null) {
+            throw steps.reject(
+                    ErrorCode.BAD_ARGUMENTS,
+                    unlock.path(),
+                    "the path of 'unlock' must be the lock's path, not that of its node");
+        }
         boolean contended = false;
         for (String each : steps.tree().locks().nodes(unlock.path(), unlock.token())) {
             ZnodePath path = new ZnodePath(each);

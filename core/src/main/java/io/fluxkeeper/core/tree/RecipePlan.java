@@ -69,7 +69,16 @@ final class RecipePlan {
     }
 
     private OperationResult check(RecipeOperation.Held held) {
-        if (steps.require(Acl.READ, held.path()).czxid != held.token().value()) {
+        Znode znode = steps.require(Acl.READ, held.path());
+        // A lock's directory has the token of its first contender, and would accept that token for ever.
+        if (!znode.isEphemeral()) {
+            throw steps.reject(
+                    ErrorCode.BAD_ARGUMENTS,
+                    held.path(),
+                    "the path of 'held' must be a granted lock node or a claim, but " + held.path()
+                            + " is not ephemeral");
+        }
+        if (znode.czxid != held.token().value()) {
             throw steps.reject(
                     ErrorCode.NO_NODE,
                     held.path(),

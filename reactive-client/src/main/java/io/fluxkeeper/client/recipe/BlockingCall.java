@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe;
 
 import io.fluxkeeper.client.recipe.support.BlockingContext;
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ final class BlockingCall<T> {
         if (failure == null) {
             sink.success(result);
         } else if (wanted) {
-            sink.error(failure);
+            sink.error(OverrunDetector.ordinary(failure));
         } else if (!(Exceptions.unwrap(failure) instanceof InterruptedException)) {
             LOG.warn("blocking work failed after it was cancelled", failure);
         }

@@ -108,7 +108,7 @@ public sealed interface RecipeOperation extends Operation {
         }
     }
 
-    /** A fence: fails with {@code NO_NODE} unless the znode exists and the transaction {@code token} created it. */
+    /** A fence: fails with {@code NO_NODE} unless the lock node or claim exists and the transaction {@code token} created it. */
     record Held(ZnodePath path, Zxid token) implements RecipeOperation {
         public Held {
             require(path, "path");

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.Closing;
 import java.time.Duration;
@@ -72,7 +73,7 @@ public final class Lease implements AutoCloseable {
     /** Runs the work until the lease is over. {@link #release} then waits until the work has stopped. */
     <T> Flux<T> run(Function<Fence, ? extends Publisher<? extends T>> work, @Nullable HeldLocks outer) {
         return scope.run(
-                () -> Flux.<T>from(work.apply(grant.fence))
+                () -> Flux.<T>from(OverrunDetector.nonNull(work.apply(grant.fence)))
                         .contextWrite(context -> HeldLocks.add(context, grant, outer)),
                 over().then(Mono.error(() -> new LeaseLostException(grant.description, null))));
     }

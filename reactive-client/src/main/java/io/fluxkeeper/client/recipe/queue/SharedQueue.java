@@ -210,6 +210,10 @@ public final class SharedQueue<T> {
 
     @SuppressWarnings("NullAway") // the value is null only if the producer has put null
     private Delivery<T> delivery(FluxkeeperClient client, Claim claim, byte @Nullable [] data) {
-        return new Delivery<>(codec(client).read(data), claim.failures(), claim.fence());
+        try {
+            return new Delivery<>(codec(client).read(data), claim.failures(), claim.fence());
+        } catch (IllegalArgumentException unreadable) {
+            throw new IllegalArgumentException("the element " + unreadable.getMessage(), unreadable);
+        }
     }
 }

@@ -1,12 +1,14 @@
 package io.fluxkeeper.client.recipe.support;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -41,8 +43,8 @@ public final class OverrunDetector {
     public static <T> Flux<T> monitor(String description, Supplier<? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> {
             OverrunDetector overrun = new OverrunDetector(description);
-            Flux<T> monitored =
-                    Flux.from(subscriber -> overrun.begin(Flux.defer(() -> Flux.<T>from(work.get())), subscriber));
+            Flux<T> monitored = Flux.from(subscriber ->
+                    overrun.begin(Flux.defer(() -> Flux.<T>from(nonNull(work.get()))), subscriber));
             return Mono.just(monitored)
                     .hide() // allows cancellation before the work has called onSubscribe
                     .flatMapMany(each -> each)
@@ -53,10 +55,24 @@ public final class OverrunDetector {
     private <T> void begin(Flux<T> work, Subscriber<? super T> subscriber) {
         subscribingThread = Thread.currentThread();
         try {
-            work.subscribe(subscriber);
+            work.onErrorMap(Exceptions::isFatal, OverrunDetector::ordinary).subscribe(subscriber);
+        } catch (Error fatal) {
+            subscriber.onError(ordinary(fatal));
         } finally {
             subscribingThread = null;
         }
+    }
+
+    /** Reactor rethrows errors of the JVM instead of signalling them, so the recipe would never release what it holds. */
+    public static Throwable ordinary(Throwable failure) {
+        return Exceptions.isFatal(failure)
+                ? new IllegalStateException("the work failed with " + failure, failure)
+                : failure;
+    }
+
+    /** Rejects the result of a user's work function if it is null. */
+    public static <P extends Publisher<?>> P nonNull(@Nullable P work) {
+        return Objects.requireNonNull(work, "the work must return a publisher, such as Mono.empty(), not null");
     }
 
     private void reportIfBlocked() {

@@ -28,6 +28,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -37,6 +39,7 @@ import reactor.core.publisher.Mono;
  * @param over whether the outcomes of the queue have been copied to the page states
  */
 record Run(FluxkeeperClient client, RunLayout layout, Plan plan, boolean over) {
+    private static final Logger LOG = LoggerFactory.getLogger(Run.class);
     private static final int RESULTS_PER_READ = 100;
     private static final int READS_AT_ONCE = 16;
 
@@ -54,7 +57,12 @@ record Run(FluxkeeperClient client, RunLayout layout, Plan plan, boolean over) {
                                 plan.queue() != null
                                         && children.stream()
                                                 .anyMatch(child -> child.name().equals(RunLayout.OVER)))))
-                .distinctUntilChanged();
+                .distinctUntilChanged()
+                .doOnNext(run -> {
+                    if (run.isEmpty()) {
+                        LOG.info("waiting for a run to be submitted at {}", layout.run());
+                    }
+                });
     }
 
     boolean isOnQueue() {

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.work.Claim;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
@@ -93,7 +94,7 @@ final class TaskWorker<I, R> {
     @SuppressWarnings("NullAway") // the input is null only if null was submitted
     private Mono<Void> execute(Run run, Claim claim, byte @Nullable [] input) {
         Task<I> task = new Task<>(RunLayout.taskOf(claim.name()), inputs.read(input), claim.failures(), claim.fence());
-        return Mono.<R>from(work.apply(task))
+        return Mono.<R>from(OverrunDetector.nonNull(work.apply(task)))
                 .singleOptional()
                 .map(result -> results.write(result.orElse(null)))
                 .doOnNext(result -> claim.onCommit(

@@ -24,12 +24,15 @@ public final class QueueConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(QueueConsumer.class);
 
     /** How long a due retry is reserved for consumers that have not failed the element. */
-    private static final Duration AVOIDANCE = Duration.ofSeconds(10);
+    private static final Duration AVOIDANCE = Duration.ofSeconds(1);
 
-    /** The same for the last attempt, after a failure in a consumer that appears to be broken. */
+    /** The same after a failure in a consumer that appears to be broken. */
+    private static final Duration BROKEN_AVOIDANCE = Duration.ofSeconds(10);
+
+    /** The same if only the last attempt is left. */
     private static final Duration LAST_AVOIDANCE = Duration.ofMinutes(10);
 
-    /** A consumer appears to be broken until its first success, and after this many failures in a row. */
+    /** A consumer appears to be broken after this many failures in a row. */
     private static final int BROKEN_FAILURES = 3;
 
     /** How long a free slot stays unused so that the stream can fail. It is used again if other work takes longer. */
@@ -39,7 +42,7 @@ public final class QueueConsumer {
     private final ConsumerSpec spec;
     private final RetryRules rules;
     private final Sinks.Empty<Void> stopping = Sinks.empty();
-    private final AtomicInteger failuresInARow = new AtomicInteger(BROKEN_FAILURES);
+    private final AtomicInteger failuresInARow = new AtomicInteger();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     // Guarded by this object's monitor.
@@ -115,7 +118,7 @@ public final class QueueConsumer {
                 ? claim.setAside(why.toString())
                 : claim.retry(
                         rules.delayMillis(failures),
-                        broken && failures == rules.attempts() - 1 ? LAST_AVOIDANCE : AVOIDANCE);
+                        !broken ? AVOIDANCE : failures == rules.attempts() - 1 ? LAST_AVOIDANCE : BROKEN_AVOIDANCE);
     }
 
     /** Fails the stream as soon as that cancels no work. */

@@ -73,7 +73,7 @@ class ReleasedProgramsTest {
     @ParameterizedTest
     @MethodSource(COMMITS)
     void cliCommandsAreBackwardCompatible(String commit) throws IOException {
-        List<Ran> before = CliTranscript.read(released(commit, "cli.txt"));
+        List<Ran> before = CliTranscript.read(withoutLeakedLockPaths(released(commit, "cli.txt")));
         List<Ran> today = CliTranscript.run(before.stream().map(Ran::command).toList());
 
         List<String> broken = new ArrayList<>();
@@ -81,6 +81,14 @@ class ReleasedProgramsTest {
             compare(before.get(i), today.get(i), broken);
         }
         assertThat(broken).as("removed from the command line, or changed").isEmpty();
+    }
+
+    /** Releases up to 0.4.0 left the two paths of the transcript's locks behind, and their status counted them. */
+    private static List<String> withoutLeakedLockPaths(List<String> transcript) {
+        boolean locks = transcript.contains("$ lock /locks/a -- true");
+        return transcript.stream()
+                .map(line -> locks ? line.replace("\"watches\":0,\"znodes\":10,", "\"watches\":0,\"znodes\":8,") : line)
+                .toList();
     }
 
     private static void compare(Ran before, Ran today, List<String> broken) throws IOException {

@@ -6,10 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RecipeException;
+import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.Lease;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -92,6 +100,27 @@ class LockCleanupTest {
                     .isInstanceOf(RecipeException.class)
                     .hasMessageContaining("/locks/a")
                     .hasMessageContaining("wait for itself");
+            assertThat(znodesBelowLocks(ensemble)).isZero();
+        });
+    }
+
+    static Stream<Function<Fence, Publisher<Object>>> fatalWork() {
+        Callable<Object> fatal = () -> {
+            throw new NoClassDefFoundError("Missing");
+        };
+        return Stream.of(fence -> Work.blocking(fatal), fence -> Mono.fromCallable(fatal), fence -> {
+            throw new NoClassDefFoundError("Missing");
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("fatalWork")
+    void anErrorOfTheJvmInTheWorkReleasesTheLock(Function<Fence, Publisher<Object>> work) {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            assertThatThrownBy(() ->
+                            ensemble.await(LOCK.using(ensemble.client(), work).then()))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasCauseInstanceOf(NoClassDefFoundError.class);
             assertThat(znodesBelowLocks(ensemble)).isZero();
         });
     }

@@ -4,9 +4,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.config.Counter;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockReentryException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
@@ -16,8 +18,12 @@ import io.fluxkeeper.client.recipe.queue.QueueFullException;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.TaskOutcome;
 import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.QuotaLimits;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -253,6 +259,40 @@ class RecipeOptionsTest {
             ensemble.runFor(ofSeconds(1));
 
             assertThat(cancelled).containsExactly(1);
+        });
+    }
+
+    @Test
+    void mixingUpALockAndItsNodeIsAnError() {
+        simulate(7, (ensemble, client) -> {
+            Fence fence =
+                    ensemble.await(DistributedLock.of("/lock").acquire(client)).fence();
+            Zxid token = new Zxid(fence.number());
+            for (Operation wrong : List.of(
+                    new RecipeOperation.Held(ZnodePath.of("/lock"), token),
+                    new RecipeOperation.Unlock(
+                            ZnodePath.of(fence.checks().get(0).target()), token))) {
+                assertThatThrownBy(() -> ensemble.await(client.raw().multi(List.of(wrong))))
+                        .isInstanceOf(BadRequestException.class);
+            }
+        });
+    }
+
+    @Test
+    void aFlakyTaskDoesNotWaitForABusyWorker() {
+        simulate(7, (ensemble, client) -> {
+            ensemble.await(RUN.submit(client, List.of(0, 1)));
+            for (String name : List.of("a", "b")) {
+                ensemble.start(
+                        name,
+                        own -> RUN.work(
+                                own,
+                                WORKER.concurrency(1),
+                                task -> task.input() == 0 ? Mono.never() : Mono.just(1 / (task.failures() / 2))));
+            }
+            ensemble.runFor(ofSeconds(8));
+
+            assertThat(ensemble.await(RUN.progress(client).next()).done()).isOne();
         });
     }
 }
