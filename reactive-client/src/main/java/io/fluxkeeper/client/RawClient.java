@@ -434,6 +434,7 @@ public final class RawClient {
                 throw new IllegalArgumentException("a multi transaction must have 1.."
                         + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
             }
+            new ClientRequest.Multi(all, ClientSession.ANY_STAMP); // validates before the write gets its cxid
             return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
         });
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -78,6 +79,9 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting, Pendi
 
     /** Whether the stream has ended or been cancelled. */
     private boolean done;
+
+    /** For a consumer, the state in which this stream began. */
+    private Zxid joined = Zxid.ZERO;
 
     WatchStream(
             WatchStreamProcessor processor,
@@ -230,7 +234,13 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting, Pendi
     /** Audits a claim, which is a write that the peer has made for the client. */
     private void audit(WatchItem item) {
         AuditTrail trail = connection.trail;
-        if (trail != null && item instanceof RecipeItem.Claimed claimed && request instanceof RecipeRequest consume) {
+        joined = item instanceof RecipeItem.Joined ? item.zxid() : joined;
+        // A resumed stream repeats earlier claims, and resuming is not throttled, so those lines must not fill the
+        // backlog.
+        if (trail != null
+                && item instanceof RecipeItem.Claimed claimed
+                && request instanceof RecipeRequest consume
+                && (claimed.token().isAfter(joined) || trail.hasCapacity())) {
             ZnodePath claim = QueueLayout.of(consume.path()).claims().child(claimed.element());
             trail.inTrace(null);
             trail.done("claim", claim.value(), consume.owner(), new ServerReply.Synced(claimed.token()));

@@ -3,7 +3,9 @@ package io.fluxkeeper.core.protocol;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the fields of the requests and operations of recipes. */
@@ -65,8 +67,21 @@ final class RecipeArguments {
             throw new IllegalArgumentException("at most " + RecipeOperation.Lock.NODES_MAX
                     + " locks and permits can be acquired at once, not " + lockNodes);
         }
+        if (lockNodes > 1) {
+            requireDistinctLocks(operations);
+        }
         if (leaves > 1) {
             throw new IllegalArgumentException("a transaction must have at most one 'leave' operation, not " + leaves);
+        }
+    }
+
+    /** A token and a path must identify one contender. */
+    private static void requireDistinctLocks(List<Operation> operations) {
+        Set<ZnodePath> paths = new HashSet<>();
+        for (Operation operation : operations) {
+            if (operation instanceof RecipeOperation.Lock lock && !paths.add(lock.path())) {
+                throw new IllegalArgumentException("a transaction must not lock the same path twice");
+            }
         }
     }
 }

@@ -1,16 +1,13 @@
 package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
@@ -50,14 +47,8 @@ abstract class ClaimSource {
         Fallback fallback = Fallback.of(lease.client());
         Flux<Claim> assembled = Flux.create(sink -> new AssembledClaims(spec, lease, sink).open());
         Flux<Claim> served = Flux.create(sink -> new ServiceClaims(spec, lease, sink).open());
-        String queue = spec.queue().path().value();
-        // An ACL that was written for older clients may forbid adding the directory of consumers to the queue.
-        Predicate<Throwable> cannotRegister = failure -> failure instanceof RefusedException refused
-                && refused.code() == ErrorCode.NO_AUTH
-                && queue.equals(refused.path());
-        return (fallback.isNeeded()
-                        ? assembled
-                        : served.onErrorResume(cannotRegister.or(fallback::isNeededAfter), rejected -> assembled))
+
+        return (fallback.isNeeded() ? assembled : served.onErrorResume(fallback::isNeededAfter, rejected -> assembled))
                 .onErrorMap(SessionExpiredException.class, expired -> new Claim.Lost());
     }
 

@@ -19,6 +19,7 @@ import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.TaskOutcome;
 import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -275,6 +276,17 @@ class RecipeOptionsTest {
                 assertThatThrownBy(() -> ensemble.await(client.raw().multi(List.of(wrong))))
                         .isInstanceOf(BadRequestException.class);
             }
+        });
+    }
+
+    @Test
+    void aTransactionCannotLockOnePathTwice() {
+        simulate(7, (ensemble, client) -> {
+            Operation lock = new RecipeOperation.Lock(ZnodePath.of("/lock"), LockKind.SHARED, 1, null);
+            assertThatThrownBy(() -> ensemble.await(client.raw().multi(List.of(lock, lock))))
+                    .isInstanceOf(BadRequestException.class)
+                    .hasMessageContaining("twice");
+            ensemble.await(client.at("/later").put("the session still writes"));
         });
     }
 
