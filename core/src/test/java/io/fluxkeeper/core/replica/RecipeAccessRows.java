@@ -57,7 +57,12 @@ final class RecipeAccessRows {
         write("lock", List.of(READ, CREATE), s -> lock(s.znode));
         write("lock, with parents", List.of(CREATE), s -> lock(missing(s)));
         write("unlock", List.of(), s -> new RecipeOperation.Unlock(own(s), contend(s)));
-        write("held", List.of(READ), s -> new RecipeOperation.Held(own(s), contend(s)));
+        write("held", List.of(READ), s -> {
+            Zxid token = s.write(StateHarness.create(own(s).toString(), CreateMode.EPHEMERAL))
+                    .zxid();
+            s.restrict(own(s));
+            return new RecipeOperation.Held(own(s), token);
+        });
         row(
                 "lock stream",
                 List.of(READ, CREATE),
