@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Sinks;
 
-/** Tests a lock whose znode is created but whose create response is lost. */
+/** Tests a lock whose znode is created but whose create response is lost, on an ensemble without the lock operation. */
 class LockLostResponseIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -35,6 +35,9 @@ class LockLostResponseIT {
     void takeAPlace() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(TIMEOUT), 10);
         call = DistributedLock.of(LockSpec.exclusive("/a")).acquire(client).subscribe(granted::tryEmitValue);
+        scene.rejectRecipeOperation(); // the stream
+        scene.rejectRecipeOperation(); // its write, which the client then sends alone
+
         scene.server.expect(ClientRequest.Exists.class).reply(new ServerReply.Existence(zxid(1), stat(1)));
         taking = scene.server.expect(Multi.class);
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A queue stays in order when its directory's 32-bit counter overflows. */
+/** A queue stays in order when its directory's 32-bit counter overflows, on an ensemble without the enqueue operation. */
 class QueueOverflowIT {
     private static final int REQUESTS_MAX = 20;
 
@@ -27,6 +27,7 @@ class QueueOverflowIT {
     /** Answers the requests of a put up to the create. */
     private TestServer.Received<ClientRequest> put(int cversion, int dataLength) {
         ClientFixture.send(SharedQueue.of("/q", String.class).put(scene.connect(), "a"));
+        scene.rejectRecipeOperation();
         Stat directory = new Stat(zxid(1), zxid(1), 1, 1, 0, cversion, 0, SessionId.NONE, dataLength, 0, zxid(1));
         for (int i = 0; i < REQUESTS_MAX; i++) {
             TestServer.Received<ClientRequest> next = scene.server.expect(ClientRequest.class);

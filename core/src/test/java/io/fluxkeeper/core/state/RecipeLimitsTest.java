@@ -9,8 +9,10 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;
+import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -19,12 +21,14 @@ import io.fluxkeeper.core.replica.write.RecipeChecks;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +82,18 @@ class RecipeLimitsTest {
         claim(consumer);
         assertThat(harness.stat("/q/claims/b")).isNotNull();
         assertThat(claim(consumer)).asString().contains("BAD_ARGUMENTS", "at most 256 characters, not 16000");
+    }
+
+    @Test
+    void queueThatHasSwitchedToLongNumbersKeepsItsOrder() {
+        Operation put = new RecipeOperation.Enqueue(QUEUE, null, 500, 0L, 10);
+        write(put, new Operation.SetData(QUEUE.child("ready"), ZnodeData.text(QueueLayout.LONG_NUMBERS), -1));
+        List<String> names = Stream.of(write(put, put), write(put))
+                .flatMap(reply -> ((ServerReply.MultiDone) reply).results().stream())
+                .map(result -> ((OperationResult.Created) result).path().name())
+                .toList();
+        assertThat(names).hasSize(3).doesNotHaveDuplicates().isSorted();
+        assertThat(names.get(0)).isGreaterThan("500-2147483647");
     }
 
     @Test
