@@ -251,8 +251,8 @@ final class WriteData {
         ZnodePath queue = ZnodePath.of(parent + "/queue");
         Zxid token = client.multi(List.of(
                         new RecipeOperation.Put(ZnodePath.of(parent + "/value"), pattern(700)),
-                        new RecipeOperation.Lock(lock, LockKind.EXCLUSIVE, 1, text("released")),
-                        new RecipeOperation.Lock(ZnodePath.of(parent + "/permits"), LockKind.PERMIT, 2, pattern(600)),
+                        new RecipeOperation.Lock(lock, LockKind.EXCLUSIVE, 1, 1, text("released")),
+                        new RecipeOperation.Lock(ZnodePath.of(parent + "/permits"), LockKind.PERMIT, 2, 5, pattern(600)),
                         new RecipeOperation.Join(queue, null, false),
                         new RecipeOperation.Join(ZnodePath.of(parent + "/idle"), text("stays"), false),
                         new RecipeOperation.Enqueue(queue, text("\"later\""), 1, RecipeOperation.DELAY_MILLIS_MAX, 9)))

@@ -37,7 +37,9 @@ final class LockPlan {
         boolean twins = steps.tree().locks().needsTwins(path, lock.kind());
         // An older client that waits for permits watches only its predecessor while that has version 0.
         Znode node = permit ? steps.touched(steps.ephemeral(lock.data())) : steps.ephemeral(lock.data());
-        String prefix = LockNodeName.prefix(directory, lock.kind(), twins);
+        String prefix = permit
+                ? LockNodeName.permitPrefix(directory, lock.permitsMax())
+                : LockNodeName.prefix(directory, lock.kind(), twins);
         OperationResult first = append(path, prefix, node);
         for (int i = 1; i < lock.permits(); i++) {
             append(path, prefix, node);

@@ -188,7 +188,7 @@ final class RecipeAccessRows {
     }
 
     private static Operation lock(ZnodePath path) {
-        return new RecipeOperation.Lock(path, LockKind.EXCLUSIVE, 1, null);
+        return new RecipeOperation.Lock(path, LockKind.EXCLUSIVE, 1, 1, null);
     }
 
     private static List<RecipeRequest.Target> target(ZnodePath path) {

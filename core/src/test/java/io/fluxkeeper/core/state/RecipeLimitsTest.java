@@ -53,7 +53,7 @@ class RecipeLimitsTest {
     @ValueSource(booleans = {true, false})
     void repeatedUnlockVisitsTheLockNodesOnce(boolean byOwner) {
         ZnodePath lock = ZnodePath.of("/" + "l".repeat(1_000));
-        Zxid token = write(new RecipeOperation.Lock(lock, LockKind.PERMIT, 900, null))
+        Zxid token = write(new RecipeOperation.Lock(lock, LockKind.PERMIT, 900, 900, null))
                 .zxid();
         if (!byOwner) {
             session = harness.open();

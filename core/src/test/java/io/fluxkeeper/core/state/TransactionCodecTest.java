@@ -40,7 +40,7 @@ class TransactionCodecTest {
     private static final ZnodePath A = ZnodePath.of("/a");
     private static final Zxid ZXID = new Zxid(9);
     private static final List<Operation> RECIPES = List.of(
-            new RecipeOperation.Lock(A, LockKind.PERMIT, 3, new byte[] {7}),
+            new RecipeOperation.Lock(A, LockKind.PERMIT, 3, 5, new byte[] {7}),
             new RecipeOperation.Unlock(A, ZXID),
             new RecipeOperation.Held(A, ZXID),
             new RecipeOperation.Enqueue(A, new byte[] {7}, 2, 3L, 4),
@@ -171,7 +171,7 @@ class TransactionCodecTest {
                 new Transaction.Write(STAMP, 7, true, RECIPES, List.of(Identity.ANYONE)),
                 "01",
                 "0000020000000005 0000000000000008 0000000000000003 0000000000000007 01 0000000a"
-                        + "0a 00000002 2f61 02 00000003 00000001 07" + "0b 00000002 2f61 0000000000000009"
+                        + "0a 00000002 2f61 02 00000003 00000005 00000001 07" + "0b 00000002 2f61 0000000000000009"
                         + "0c 00000002 2f61 0000000000000009"
                         + "0d 00000002 2f61 00000001 07 00000002 0000000000000003 00000004"
                         + "0e 00000002 2f61 00000001 07 01"

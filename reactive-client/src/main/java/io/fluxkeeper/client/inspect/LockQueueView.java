@@ -3,7 +3,9 @@ package io.fluxkeeper.client.inspect;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.protocol.ListedChild;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,11 +76,14 @@ public final class LockQueueView {
     }
 
     private final TopN<LockZnode> first;
+    private final int max;
     private long size;
 
     /** @param max how many entries to keep */
     public LockQueueView(int max) {
-        first = new TopN<>(max, Collections.reverseOrder(ORDER));
+        this.max = max;
+        // Whether the last entry holds its permit depends on the rest of its acquisition.
+        first = new TopN<>(max + RecipeOperation.Lock.NODES_MAX, Collections.reverseOrder(ORDER));
     }
 
     /** Adds a child if it is a lock znode, and ignores it otherwise. */
@@ -104,10 +109,10 @@ public final class LockQueueView {
         List<LockZnode> nodeNames = first.sorted();
         List<Participant> participants = new ArrayList<>();
         boolean exclusive = false;
-        for (int i = 0; i < nodeNames.size(); i++) {
+        for (int i = 0; i < Math.min(max, nodeNames.size()); i++) {
             LockZnode nodeName = nodeNames.get(i);
             boolean holds = nodeName.kind.endsWith(PERMIT)
-                    ? isGranted(nodeName, nodeNames)
+                    ? isGranted(i, nodeNames)
                     : i == 0 || nodeName.isShared() && !exclusive;
             exclusive |= !nodeName.isShared();
             participants.add(nodeName.place(holds));
@@ -116,11 +121,20 @@ public final class LockQueueView {
     }
 
     /**
-     * Whether a permit has been granted. On acquiring its permits, a client updates the data of its last permit znode
-     * to notify the next waiter, so a version above 0 marks the whole acquisition as granted.
+     * Whether a permit has been granted. The service grants an acquisition whose last znode is within the total. A client
+     * that uses ordinary writes updates its last permit znode instead, so a version above 0 marks the grant.
      */
-    private static boolean isGranted(LockZnode nodeName, List<LockZnode> all) {
-        return all.stream().anyMatch(other -> other.isSameAcquisition(nodeName) && other.stat.version() > 0);
+    private static boolean isGranted(int index, List<LockZnode> all) {
+        int last = index;
+        while (last + 1 < all.size() && all.get(last + 1).isSameAcquisition(all.get(index))) {
+            last++;
+        }
+        long total = LockNodeName.permitsMaxOf(all.get(index).name);
+        return total > 0 ? last < total : all.get(last).stat.version() > 0;
+    }
+
+    private List<LockZnode> front() {
+        return first.sorted().stream().limit(max).toList();
     }
 
     /**
@@ -131,8 +145,8 @@ public final class LockQueueView {
      * @param waiterQueue the semaphore's queue of waiters
      */
     public List<Participant> leases(LockQueueView waiterQueue) {
-        List<LockZnode> leases = first.sorted();
-        List<LockZnode> waiters = waiterQueue.first.sorted();
+        List<LockZnode> leases = front();
+        List<LockZnode> waiters = waiterQueue.front();
         SessionId next =
                 waiters.isEmpty() ? SessionId.NONE : waiters.get(0).stat.ephemeralOwner();
         Zxid since = waiters.isEmpty() ? Zxid.ZERO : waiters.get(0).stat.czxid();

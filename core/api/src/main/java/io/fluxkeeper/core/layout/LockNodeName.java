@@ -3,6 +3,7 @@ package io.fluxkeeper.core.layout;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.LockKind;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public record LockNodeName(String name, LockKind kind, int number, boolean needs
     private static final String PERMIT = "-permit-";
     private static final String CURATOR_PREFIX = "_c_";
     private static final int DIGITS = 10;
+    private static final Pattern PERMITS_MAX = Pattern.compile("in[0-9a-f]+-of([0-9]{1,10})" + PERMIT);
     private static final Pattern KNOWN_PREFIX = Pattern.compile("in[0-9a-f]{9,}-|" + CURATOR_PREFIX);
 
     /**
@@ -39,6 +41,20 @@ public record LockNodeName(String name, LockKind kind, int number, boolean needs
             case PERMIT -> PERMIT;
         };
         return start(directory) + (twins ? "" : CuratorNames.sortFirstMarkers(kind)) + marker;
+    }
+
+    /**
+     * Returns the prefix of a permit that the service grants. A grant writes nothing, so the name records the semaphore's
+     * total for those who inspect the lock. It must sort before other permits, whose clients stop reading at their own name.
+     */
+    public static String permitPrefix(Zxid directory, int permitsMax) {
+        return start(directory) + "-of" + permitsMax + PERMIT;
+    }
+
+    /** Returns the total in a name that has a {@link #permitPrefix}, or 0. */
+    public static long permitsMaxOf(String name) {
+        Matcher total = PERMITS_MAX.matcher(name);
+        return total.lookingAt() ? Long.parseLong(total.group(1)) : 0;
     }
 
     /** The names, without sequence numbers, of the extra znodes that represent a lock node to Curator. */

@@ -60,9 +60,11 @@ public sealed interface RecipeOperation extends Operation {
      *
      * @param kind exclusive if omitted
      * @param permits the number of permits; 1 if omitted
+     * @param permitsMax the semaphore's total, which is required for permits
      * @param data the data of the contender's znodes
      */
-    record Lock(ZnodePath path, LockKind kind, Integer permits, byte @Nullable [] data) implements RecipeOperation {
+    record Lock(ZnodePath path, LockKind kind, Integer permits, Integer permitsMax, byte @Nullable [] data)
+            implements RecipeOperation {
         /** The maximum number of locks and permits in one transaction. A fenced multi must be able to check them all. */
         public static final int NODES_MAX = ClientRequest.MULTI_OPERATIONS_MAX * 9 / 10;
 
@@ -77,11 +79,19 @@ public sealed interface RecipeOperation extends Operation {
             if (permits > 1 && kind != LockKind.PERMIT) {
                 throw new IllegalArgumentException("field 'permits' requires the kind PERMIT, not " + kind);
             }
+            if (kind == LockKind.PERMIT) {
+                require(permitsMax, "permitsMax");
+                requireRange(permitsMax, permits, Integer.MAX_VALUE, "permitsMax");
+            } else if (permitsMax == null || permitsMax == 1) {
+                permitsMax = 1;
+            } else {
+                throw new IllegalArgumentException("field 'permitsMax' requires the kind PERMIT, not " + kind);
+            }
         }
 
         @Override
         public Lock at(ZnodePath other) {
-            return new Lock(other, kind, permits, data);
+            return new Lock(other, kind, permits, permitsMax, data);
         }
 
         @Override

@@ -41,7 +41,7 @@ final class RecipeOperationCodec {
     static void write(BinaryWriter out, RecipeOperation operation) {
         if (operation instanceof Lock lock) {
             head(out, LOCK, lock).writeByte(KINDS.indexOf(lock.kind()));
-            out.writeInt(lock.permits()).writeBytes(lock.data());
+            out.writeInt(lock.permits()).writeInt(lock.permitsMax()).writeBytes(lock.data());
         } else if (operation instanceof Unlock unlock) {
             head(out, UNLOCK, unlock).writeLong(unlock.token().value());
         } else if (operation instanceof Held held) {
@@ -74,7 +74,8 @@ final class RecipeOperationCodec {
 
     static RecipeOperation read(int kind, BinaryReader in) {
         return switch (kind) {
-            case LOCK -> new Lock(path(in), oneOf(KINDS, "lock kind", in), in.readInt(), in.readNullableBytes());
+            case LOCK ->
+                new Lock(path(in), oneOf(KINDS, "lock kind", in), in.readInt(), in.readInt(), in.readNullableBytes());
             case UNLOCK -> new Unlock(path(in), token(in));
             case HELD -> new Held(path(in), token(in));
             case ENQUEUE -> new Enqueue(path(in), in.readNullableBytes(), in.readInt(), in.readLong(), in.readInt());

@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
 import static io.fluxkeeper.core.protocol.RecipeArguments.require;
-import static io.fluxkeeper.core.protocol.RecipeArguments.requireRange;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -53,24 +52,13 @@ public sealed interface RecipeRequest extends ClientRequest.StreamRequest {
         return null;
     }
 
-    /**
-     * One lock of a request. Fields as in {@link RecipeOperation.Lock}.
-     *
-     * @param permitsMax the semaphore's total, which is required for permits
-     */
+    /** One lock of a request. Fields as in {@link RecipeOperation.Lock}. */
     record Target(ZnodePath path, LockKind kind, Integer permits, Integer permitsMax) {
         public Target {
-            RecipeOperation.Lock valid = new RecipeOperation.Lock(path, kind, permits, null);
+            RecipeOperation.Lock valid = new RecipeOperation.Lock(path, kind, permits, permitsMax, null);
             kind = valid.kind();
             permits = valid.permits();
-            if (kind == LockKind.PERMIT) {
-                require(permitsMax, "permitsMax");
-                requireRange(permitsMax, permits, Integer.MAX_VALUE, "permitsMax");
-            } else if (permitsMax == null || permitsMax == 1) {
-                permitsMax = 1;
-            } else {
-                throw new IllegalArgumentException("field 'permitsMax' requires the kind PERMIT, not " + kind);
-            }
+            permitsMax = valid.permitsMax();
         }
     }
 
@@ -112,7 +100,8 @@ public sealed interface RecipeRequest extends ClientRequest.StreamRequest {
         public List<Operation> operations() {
             List<Operation> operations = new ArrayList<>(locks.size());
             for (Target lock : locks) {
-                operations.add(new RecipeOperation.Lock(lock.path(), lock.kind(), lock.permits(), nodeData));
+                operations.add(new RecipeOperation.Lock(
+                        lock.path(), lock.kind(), lock.permits(), lock.permitsMax(), nodeData));
             }
             return operations;
         }

@@ -203,10 +203,14 @@ class CompactCodecTest {
 
     @Test
     void recipeOperationsHaveTheDocumentedForm() {
-        assertOperation(new RecipeOperation.Lock(A, LockKind.EXCLUSIVE, 1, null), "0a", "00 00000001 ffffffff");
-        assertOperation(new RecipeOperation.Lock(A, LockKind.SHARED, 1, null), "0a", "01 00000001 ffffffff");
         assertOperation(
-                new RecipeOperation.Lock(A, LockKind.PERMIT, 3, new byte[] {7}), "0a", "02 00000003 00000001 07");
+                new RecipeOperation.Lock(A, LockKind.EXCLUSIVE, 1, 1, null), "0a", "00 00000001 00000001 ffffffff");
+        assertOperation(
+                new RecipeOperation.Lock(A, LockKind.SHARED, 1, 1, null), "0a", "01 00000001 00000001 ffffffff");
+        assertOperation(
+                new RecipeOperation.Lock(A, LockKind.PERMIT, 3, 5, new byte[] {7}),
+                "0a",
+                "02 00000003 00000005 00000001 07");
         assertOperation(new RecipeOperation.Unlock(A, ZXID), "0b", "0000000000000009");
         assertOperation(new RecipeOperation.Held(A, ZXID), "0c", "0000000000000009");
         assertOperation(

@@ -139,7 +139,7 @@ class ClientListenerTest {
                 ErrorCode.UNKNOWN_ROUTE,
                 "unknown route \"znode.explode\"; valid routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
-                        + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, ensemble.(status, members, handover), "
+                        + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
                         + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
         assertRefused(
                 client,
@@ -148,7 +148,7 @@ class ClientListenerTest {
                 "unknown route \"znode?" + "x".repeat(30 - "znode?".length())
                         + "\"; valid routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
-                        + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, ensemble.(status, members, handover), "
+                        + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
                         + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
         assertRefused(
                 client,

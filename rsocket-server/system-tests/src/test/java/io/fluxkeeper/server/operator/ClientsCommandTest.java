@@ -163,6 +163,7 @@ class ClientsCommandTest {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(holders("/pool"))
                         .containsExactly("holds two", "holds two", "waits more", "waits more"));
+        assertThat(commands.run("holders", "-n", "3", "/pool").lines().get(3)).startsWith("waits");
         assertThat(commands.run("holders", "/none").err()).isEqualTo("fluxkeeper: NO_NODE: /none does not exist\n");
         assertThat(commands.run("holders", "-n", "1", "/pool"))
                 .satisfies(run -> assertThat(run.lines()).hasSize(2))

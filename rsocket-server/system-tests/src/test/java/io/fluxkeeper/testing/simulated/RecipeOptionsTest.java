@@ -282,7 +282,7 @@ class RecipeOptionsTest {
     @Test
     void aTransactionCannotLockOnePathTwice() {
         simulate(7, (ensemble, client) -> {
-            Operation lock = new RecipeOperation.Lock(ZnodePath.of("/lock"), LockKind.SHARED, 1, null);
+            Operation lock = new RecipeOperation.Lock(ZnodePath.of("/lock"), LockKind.SHARED, 1, 1, null);
             assertThatThrownBy(() -> ensemble.await(client.raw().multi(List.of(lock, lock))))
                     .isInstanceOf(BadRequestException.class)
                     .hasMessageContaining("twice");
