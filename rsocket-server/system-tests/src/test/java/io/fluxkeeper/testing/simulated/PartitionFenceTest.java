@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,8 +71,15 @@ class PartitionFenceTest {
                 .repeatWhenEmpty(again -> again.delayElements(Duration.ofSeconds(1))));
     }
 
+    @Test
+    @Tag("slow")
+    @Timeout(600)
+    void onlyTheCurrentGrantIsAcceptedAmongAHundredThousand() {
+        onlyTheCurrentGrantIsAccepted(6, 100_000);
+    }
+
     @ParameterizedTest
-    @CsvSource({"1,4", "3,4", "4,4", "6,4", "1,3000", "6,100000"})
+    @CsvSource({"1,4", "3,4", "4,4", "6,4", "7,4", "1,3000"})
     void onlyTheCurrentGrantIsAccepted(int version, int count) {
         Simulation.peers(1).semanticsVersion(version).seed(1).run(ensemble -> {
             Owner a = new Owner(ensemble, "a", count);
