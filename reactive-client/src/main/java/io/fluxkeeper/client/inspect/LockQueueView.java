@@ -76,14 +76,16 @@ public final class LockQueueView {
     }
 
     private final TopN<LockZnode> first;
-    private final int max;
+
+    /** Reaches further than {@link #first}, because a permit is only granted with the rest of its acquisition. */
+    private final TopN<LockZnode> permits;
+
     private long size;
 
     /** @param max how many entries to keep */
     public LockQueueView(int max) {
-        this.max = max;
-        // Whether the last entry holds its permit depends on the rest of its acquisition.
-        first = new TopN<>(max + RecipeOperation.Lock.NODES_MAX, Collections.reverseOrder(ORDER));
+        first = new TopN<>(max, Collections.reverseOrder(ORDER));
+        permits = new TopN<>(max + RecipeOperation.Lock.NODES_MAX, Collections.reverseOrder(ORDER));
     }
 
     /** Adds a child if it is a lock znode, and ignores it otherwise. */
@@ -95,7 +97,11 @@ public final class LockQueueView {
                 && named.matches()
                 && !TWIN.matcher(child.name()).find()) {
             size++;
-            first.add(new LockZnode(child.name(), named.group(1), child.data(), stat));
+            LockZnode node = new LockZnode(child.name(), named.group(1), child.data(), stat);
+            first.add(node);
+            if (node.kind.endsWith(PERMIT)) {
+                permits.add(node);
+            }
         }
     }
 
@@ -108,11 +114,12 @@ public final class LockQueueView {
     public List<Participant> participants() {
         List<LockZnode> nodeNames = first.sorted();
         List<Participant> participants = new ArrayList<>();
+        List<LockZnode> permitNodes = permits.sorted();
         boolean exclusive = false;
-        for (int i = 0; i < Math.min(max, nodeNames.size()); i++) {
+        for (int i = 0; i < nodeNames.size(); i++) {
             LockZnode nodeName = nodeNames.get(i);
             boolean holds = nodeName.kind.endsWith(PERMIT)
-                    ? isGranted(i, nodeNames)
+                    ? isGranted(nodeName, i, permitNodes)
                     : i == 0 || nodeName.isShared() && !exclusive;
             exclusive |= !nodeName.isShared();
             participants.add(nodeName.place(holds));
@@ -124,17 +131,12 @@ public final class LockQueueView {
      * Whether a permit has been granted. The service grants an acquisition whose last znode is within the total. A client
      * that uses ordinary writes updates its last permit znode instead, so a version above 0 marks the grant.
      */
-    private static boolean isGranted(int index, List<LockZnode> all) {
-        int last = index;
-        while (last + 1 < all.size() && all.get(last + 1).isSameAcquisition(all.get(index))) {
-            last++;
-        }
-        long total = LockNodeName.permitsMaxOf(all.get(index).name);
-        return total > 0 ? last < total : all.get(last).stat.version() > 0;
-    }
-
-    private List<LockZnode> front() {
-        return first.sorted().stream().limit(max).toList();
+    private static boolean isGranted(LockZnode node, int ahead, List<LockZnode> permitNodes) {
+        List<LockZnode> rest = permitNodes.stream()
+                .filter(other -> other.isSameAcquisition(node) && ORDER.compare(node, other) <= 0)
+                .toList();
+        long total = LockNodeName.permitsMaxOf(node.name);
+        return total > 0 ? ahead + rest.size() <= total : rest.stream().anyMatch(other -> other.stat.version() > 0);
     }
 
     /**
@@ -145,8 +147,8 @@ public final class LockQueueView {
      * @param waiterQueue the semaphore's queue of waiters
      */
     public List<Participant> leases(LockQueueView waiterQueue) {
-        List<LockZnode> leases = front();
-        List<LockZnode> waiters = waiterQueue.front();
+        List<LockZnode> leases = first.sorted();
+        List<LockZnode> waiters = waiterQueue.first.sorted();
         SessionId next =
                 waiters.isEmpty() ? SessionId.NONE : waiters.get(0).stat.ephemeralOwner();
         Zxid since = waiters.isEmpty() ? Zxid.ZERO : waiters.get(0).stat.czxid();
