@@ -249,7 +249,7 @@ final class RSocketFloods {
                 accepted(
                                 "znode.multi",
                                 "recipe lock, most permits",
-                                s -> multi(s, 1, "lock", child(s), "'kind':'PERMIT','permits':900"))
+                                s -> multi(s, 1, "lock", child(s), "'kind':'PERMIT','permits':900,'permitsMax':900"))
                         .times(20),
                 accepted(
                                 "znode.multi",
