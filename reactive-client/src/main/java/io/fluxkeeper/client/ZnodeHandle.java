@@ -266,8 +266,8 @@ public final class ZnodeHandle {
 
     /**
      * Replaces the data, or creates the znode and its parents if the znode does not exist. The put keeps its place
-     * among this client's writes and later reads. It is one transaction from semantics version 4 on, provided that the
-     * data has at most 256 KiB and the client may read the znode.
+     * among this client's writes and later reads. It is one transaction from semantics version 7 on, and in versions 4 to 6
+     * if the data has at most 256 KiB and the client may read the znode.
      */
     public Mono<Stat> put(byte @Nullable [] data) {
         return client.raw().put(path, data);

@@ -531,7 +531,7 @@ public final class ZnodeTree {
         return new TreeSet<>(ephemerals.keySet());
     }
 
-    static String parentOf(String path) {
+    public static String parentOf(String path) {
         int slash = path.lastIndexOf('/');
         return slash == 0 ? ROOT : path.substring(0, slash);
     }

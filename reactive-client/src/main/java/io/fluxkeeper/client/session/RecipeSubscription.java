@@ -249,7 +249,7 @@ final class RecipeSubscription implements RecipeChannel, StreamHandler<WatchItem
         }
     }
 
-    /** Ends the stream for good. While the token is unknown, the failure of the write reports the end instead. */
+    /** Ends the stream permanently. While the token is unknown, the failure of the write reports the end instead. */
     void end(@Nullable Throwable failure) {
         cancelStream();
         open.remove(this);

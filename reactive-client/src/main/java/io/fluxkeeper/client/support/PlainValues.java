@@ -21,7 +21,7 @@ public record PlainValues<T>(TypedCodec<T> codec) {
         if (data == null) {
             return codec.read(null);
         }
-        if (isPlainType() && !isJsonString(data) && Json.parse(data) != null) {
+        if (isPlainType() && isNonStringJson(data)) {
             return plain(data);
         }
         try {
@@ -66,8 +66,8 @@ public record PlainValues<T>(TypedCodec<T> codec) {
         }
     }
 
-    private static boolean isJsonString(byte[] data) {
+    private static boolean isNonStringJson(byte[] data) {
         JsonNode json = Json.parse(data);
-        return json != null && json.isTextual();
+        return json != null && !json.isTextual();
     }
 }

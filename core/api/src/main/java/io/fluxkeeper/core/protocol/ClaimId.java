@@ -11,6 +11,6 @@ import io.fluxkeeper.core.Zxid;
 public record ClaimId(String element, Zxid token) {
     public ClaimId {
         RecipeArguments.requireElement(element);
-        RecipeArguments.require(token, "token");
+        Fields.require(token, "token");
     }
 }

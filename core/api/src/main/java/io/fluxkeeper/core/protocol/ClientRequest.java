@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
+import static io.fluxkeeper.core.protocol.Fields.require;
+
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -923,12 +925,6 @@ public sealed interface ClientRequest {
     private static void requireDepth(@Nullable Integer depth) {
         if (depth != null && depth < 0) {
             throw new IllegalArgumentException("watch field 'depth' must be at least 0, but is " + depth);
-        }
-    }
-
-    private static void require(@Nullable Object value, String field) {
-        if (value == null) {
-            throw new IllegalArgumentException("required field '" + field + "' is missing");
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
+import static io.fluxkeeper.core.protocol.Fields.require;
+
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxkeeper.core.Zxid;
@@ -139,12 +141,6 @@ public sealed interface Condition {
         @Override
         public <C, R> R handledBy(Handler<C, R> handler, C on) {
             return handler.onData(on, this);
-        }
-    }
-
-    private static void require(@Nullable Object value, String field) {
-        if (value == null) {
-            throw new IllegalArgumentException("required field '" + field + "' is missing");
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
+import static io.fluxkeeper.core.protocol.Fields.require;
+
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxkeeper.core.znode.Acl;
@@ -390,12 +392,6 @@ public sealed interface Operation
      */
     private static @Nullable Boolean trueOrNull(@Nullable Boolean option) {
         return Boolean.TRUE.equals(option) ? option : null;
-    }
-
-    private static void require(@Nullable Object value, String field) {
-        if (value == null) {
-            throw new IllegalArgumentException("required field '" + field + "' is missing");
-        }
     }
 
     /**

@@ -154,7 +154,7 @@ public final class OperationCodec {
         return ttl == 0 ? null : ttl;
     }
 
-    private static ZnodePath readPath(BinaryReader in) {
+    static ZnodePath readPath(BinaryReader in) {
         return new ZnodePath(in.readString());
     }
 

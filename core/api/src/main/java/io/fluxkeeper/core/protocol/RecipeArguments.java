@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
+import static io.fluxkeeper.core.protocol.Fields.require;
+
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -11,12 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Validates the fields of the requests and operations of recipes. */
 final class RecipeArguments {
     private RecipeArguments() {}
-
-    static void require(@Nullable Object value, String field) {
-        if (value == null) {
-            throw new IllegalArgumentException("required field '" + field + "' is missing");
-        }
-    }
 
     static void requireRange(long value, long min, long max, String field) {
         if (value < min || value > max) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
-import static io.fluxkeeper.core.protocol.RecipeArguments.require;
+import static io.fluxkeeper.core.protocol.Fields.require;
 import static io.fluxkeeper.core.protocol.RecipeArguments.requireRange;
 
 import io.fluxkeeper.core.Zxid;

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
+import static io.fluxkeeper.core.protocol.OperationCodec.readPath;
+
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
@@ -13,7 +15,6 @@ import io.fluxkeeper.core.protocol.RecipeOperation.Join;
 import io.fluxkeeper.core.protocol.RecipeOperation.Leave;
 import io.fluxkeeper.core.protocol.RecipeOperation.Lock;
 import io.fluxkeeper.core.protocol.RecipeOperation.Unlock;
-import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -75,29 +76,31 @@ final class RecipeOperationCodec {
     static RecipeOperation read(int kind, BinaryReader in) {
         return switch (kind) {
             case LOCK ->
-                new Lock(path(in), oneOf(KINDS, "lock kind", in), in.readInt(), in.readInt(), in.readNullableBytes());
-            case UNLOCK -> new Unlock(path(in), token(in));
-            case HELD -> new Held(path(in), token(in));
-            case ENQUEUE -> new Enqueue(path(in), in.readNullableBytes(), in.readInt(), in.readLong(), in.readInt());
-            case JOIN -> new Join(path(in), in.readNullableBytes(), in.readBoolean());
+                new Lock(
+                        readPath(in),
+                        oneOf(KINDS, "lock kind", in),
+                        in.readInt(),
+                        in.readInt(),
+                        in.readNullableBytes());
+            case UNLOCK -> new Unlock(readPath(in), token(in));
+            case HELD -> new Held(readPath(in), token(in));
+            case ENQUEUE ->
+                new Enqueue(readPath(in), in.readNullableBytes(), in.readInt(), in.readLong(), in.readInt());
+            case JOIN -> new Join(readPath(in), in.readNullableBytes(), in.readBoolean());
             case FINISH ->
                 new Finish(
-                        path(in),
+                        readPath(in),
                         in.readString(),
                         token(in),
                         oneOf(OUTCOMES, "outcome", in),
                         in.readLong(),
                         in.readLong(),
                         in.readNullableString());
-            case LEAVE -> new Leave(path(in), token(in), claims(in));
-            case PUT -> new RecipeOperation.Put(path(in), in.readNullableBytes());
-            case ADD -> new Add(path(in), in.readLong());
+            case LEAVE -> new Leave(readPath(in), token(in), claims(in));
+            case PUT -> new RecipeOperation.Put(readPath(in), in.readNullableBytes());
+            case ADD -> new Add(readPath(in), in.readLong());
             default -> throw new UnknownFormatException("operation kind " + kind + " is unknown");
         };
-    }
-
-    private static ZnodePath path(BinaryReader in) {
-        return new ZnodePath(in.readString());
     }
 
     private static Zxid token(BinaryReader in) {

@@ -9,6 +9,7 @@ import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.tree.LockIndex;
+import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ final class LockGrants {
 
     void deleted(ZnodePath path) {
         if (!waiters.isEmpty()) {
-            String lock = path.value().substring(0, Math.max(1, path.value().lastIndexOf('/')));
+            String lock = ZnodeTree.parentOf(path.value());
             if (waiters.containsKey(lock)) {
                 changed.add(lock);
             }

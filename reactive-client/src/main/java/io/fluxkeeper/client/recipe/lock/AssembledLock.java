@@ -1,7 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
@@ -61,13 +60,11 @@ final class AssembledLock implements LockAttempt {
                 .flatMap(queue -> queue.awaitTurn(busy), LockSpec.NODES_MAX)
                 .then()
                 .retryWhen(RetryPolicy.of("waiting for the lock on " + spec));
-        return Mono.firstWithSignal(
-                        turns, lease.sessionOver().then(Mono.error(() -> new SessionExpiredException(lease.session()))))
-                .then(Mono.defer(() -> {
-                    nodes.notifyNextWaiter();
-                    listener.onGranted(nodes.taken(), nodes.paths());
-                    return LockNodeMonitor.awaitLoss(lease, queues);
-                }));
+        return Mono.firstWithSignal(turns, lease.failWhenSessionOver()).then(Mono.defer(() -> {
+            nodes.notifyNextWaiter();
+            listener.onGranted(nodes.taken(), nodes.paths());
+            return LockNodeMonitor.awaitLoss(lease, queues);
+        }));
     }
 
     private void failed(Throwable failure) {

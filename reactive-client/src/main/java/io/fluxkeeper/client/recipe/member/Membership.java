@@ -1,7 +1,6 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.BadRequestException;
-import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
@@ -12,6 +11,7 @@ import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.support.Arguments;
 import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WriteBarrier;
 import io.fluxkeeper.client.support.Closing;
@@ -148,8 +148,7 @@ public final class Membership implements AutoCloseable {
 
     private void failed(Throwable why) {
         owningSession = null;
-        if (joined.tryEmitError(why).isFailure()
-                && !(why instanceof SessionExpiredException || why instanceof ClientClosedException)) {
+        if (joined.tryEmitError(why).isFailure() && !OwnZnodes.isSessionOver(why)) {
             LOG.warn("group member {} cannot be registered again: {}", path, why.getMessage());
         }
         over.tryEmitError(why);
@@ -278,7 +277,6 @@ public final class Membership implements AutoCloseable {
                 .retryWhen(RetryPolicy.of("removing the member " + path))
 
                 // The znode ends with its session.
-                .onErrorComplete(
-                        ended -> ended instanceof SessionExpiredException || ended instanceof ClientClosedException);
+                .onErrorComplete(OwnZnodes::isSessionOver);
     }
 }

@@ -1,11 +1,11 @@
 package io.fluxkeeper.client.recipe.partition;
 
-import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
+import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -163,7 +163,7 @@ final class PartitionWorkerRunner {
      * through the session events.
      */
     private void registrationFailed(Throwable failure) {
-        if (!(failure instanceof SessionExpiredException || failure instanceof ClientClosedException)) {
+        if (!OwnZnodes.isSessionOver(failure)) {
             finish(failure);
         }
     }

@@ -80,9 +80,12 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
 
     /** Like {@link #awaitValid}, but fails with {@link SessionExpiredException} if the session ends first. */
     public Mono<Void> requireValid() {
-        return Mono.defer(() -> left().isZero()
-                ? Mono.firstWithSignal(
-                        awaitValid(), sessionOver().then(Mono.error(() -> new SessionExpiredException(session))))
-                : Mono.empty());
+        return Mono.defer(
+                () -> left().isZero() ? Mono.firstWithSignal(awaitValid(), failWhenSessionOver()) : Mono.empty());
+    }
+
+    /** Fails with {@link SessionExpiredException} when the session ends. */
+    public Mono<Void> failWhenSessionOver() {
+        return sessionOver().then(Mono.error(() -> new SessionExpiredException(session)));
     }
 }

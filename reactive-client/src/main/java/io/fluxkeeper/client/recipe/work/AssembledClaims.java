@@ -2,7 +2,6 @@ package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.RefusedException;
-import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
@@ -157,10 +156,7 @@ final class AssembledClaims extends ClaimSource {
     }
 
     private Mono<Void> await(Mono<Void> event) {
-        return Mono.firstWithSignal(
-                stopped.asMono(),
-                lease.sessionOver().then(Mono.error(() -> new SessionExpiredException(lease.session()))),
-                event);
+        return Mono.firstWithSignal(stopped.asMono(), lease.failWhenSessionOver(), event);
     }
 
     private Mono<Void> claimOneOf(Queue<String> candidates) {
