@@ -255,6 +255,60 @@ class ZooCfgTest {
     }
 
     @Test
+    void portZeroOpensNoPort() throws IOException {
+        ServerConfig secure = config(converted("clientPort=0\nsecureClientPort=2281\nadmin.serverPort=0"));
+        assertThat(secure.zooKeeper()).isNull();
+        assertThat(secure.admin()).isNull();
+        assertThat(standalone("secureClientPort=0").tls()).isNull();
+    }
+
+    @Test
+    void clientOptionsDoNotApplyToTheServer() throws IOException {
+        Files.writeString(directory.resolve("zookeeper-env.sh"), """
+   CONF=/conf # the server's files
+   SERVER_JVMFLAGS=-Djava.security.auth.login.config=/replaced
+   export SERVER_JVMFLAGS="-Djava.security.auth.login.config=${CONF}/server"
+   if [ -n "$LARGE" ]; then SERVER_JVMFLAGS="$SERVER_JVMFLAGS -Xmx4g"; fi
+   export CLIENT_JVMFLAGS="$CLIENT_JVMFLAGS -Djava.security.auth.login.config=/client
+     -Dzookeeper.superUser=me"
+   """);
+        assertThat(standalone().sasl().jaas()).hasToString("/conf/server");
+        assertThat(standalone().access().operators()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zookeeper/conf/environment", "default/zookeeper"})
+    void debiansScriptsAreRead(String script) throws IOException {
+        Path conf = Files.createDirectories(directory.resolve("etc/zookeeper/conf"));
+        Files.createDirectories(directory.resolve("etc/default"));
+        Files.writeString(conf.resolve("environment"), "NAME=zookeeper\nJAVA_OPTS=\"\"");
+        Files.writeString(
+                directory.resolve("etc/" + script), "JAVA_OPTS='-Dzookeeper.sessionRequireClientSASLAuth=true'");
+        assertThat(config(converted(Files.writeString(conf.resolve("zoo.cfg"), "clientPort=2181")))
+                        .access()
+                        .required())
+                .containsExactly("sasl");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ". /etc/security.sh",
+                "JVMFLAGS=\"-Xmx1g $SECURITY\"",
+                "JVMFLAGS=$(cat flags)",
+                "[ -f /test ] && JVMFLAGS=-Dzookeeper.superUser=test",
+                "KAFKA_OPTS=-Dzookeeper.superUser=test"
+            })
+    void optionsThatOnlyAShellCouldTellAreRefused(String script) throws IOException {
+        Files.writeString(directory.resolve("java.env"), script);
+        assertThatThrownBy(this::standalone).hasMessageContaining("running server");
+        assertThat(config(converted("clientPort=2181", "--ignore-scripts"))
+                        .access()
+                        .operators())
+                .isEmpty();
+    }
+
+    @Test
     void eachServerKeepsItsOwnClientAddress() throws IOException {
         String text = "dataDir=" + directory + "\nserver.1=a:2888:3888;127.0.0.1:2181\nserver.2=b:2888:3888;2182";
         assertThatThrownBy(() -> converted(text)).hasMessageContaining("--id");

@@ -18,7 +18,7 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
 
     /** @param ofServerLine the client address in this server's {@code server.N} line, or null */
     void convert(@Nullable HostPort ofServerLine) {
-        clientPorts(ofServerLine);
+        clientPorts(unlessZero("the client port of the server line", ofServerLine));
         words();
         limits();
         admin();
@@ -45,8 +45,13 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
         }
         // Curator switches to any address that is advertised. Turn advertising off if it could send Curator to an
         // address that it did not use before.
-        if (secure != null || ofServerLine == null || !ServerLine.isWildcard(ofServerLine)) {
-            target.set(ConfigKey.ZOOKEEPER_ADVERTISED, "off");
+        boolean advertised = secure == null && ofServerLine != null && ServerLine.isWildcard(ofServerLine);
+        target.set(ConfigKey.ZOOKEEPER_ADVERTISED, advertised ? "auto" : "off");
+        if (advertised) {
+            target.note(
+                    "zookeeper.advertised",
+                    "the server lines list client ports, so the peers do too; set it to off if an older Curator,"
+                            + " such as 5.2 or 5.5, connects with a chroot");
         }
     }
 
@@ -56,7 +61,16 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
         if (port < 0 && host != null) {
             target.refuse(portKey + "Address", "it is set without " + portKey);
         }
-        return port < 0 ? null : ServerLine.address(host, port);
+        return port < 0 ? null : unlessZero(portKey, ServerLine.address(host, port));
+    }
+
+    /** Port 0 means no port or a random one, depending on the key and on ZooKeeper's version. */
+    private @Nullable HostPort unlessZero(String subject, @Nullable HostPort address) {
+        if (address != null && address.port() == 0) {
+            target.note(subject, "0 can mean no port or a random one, so no port is opened for it");
+            return null;
+        }
+        return address;
     }
 
     private void words() {
@@ -105,8 +119,10 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
         HostPort metrics = ServerLine.address(
                 source.text("metricsProvider.httpHost"), source.number("metricsProvider.httpPort", METRICS_PORT));
         String provider = source.text("metricsProvider.className", "");
-        HostPort address =
-                mentioned && enabled ? admin : provider.endsWith(".PrometheusMetricsProvider") ? metrics : null;
+        HostPort address = mentioned && enabled ? unlessZero("admin.serverPort", admin) : null;
+        if (address == null && provider.endsWith(".PrometheusMetricsProvider")) {
+            address = unlessZero("metricsProvider.httpPort", metrics);
+        }
         boolean httpsOnly = source.flag("admin.forceHttps");
         List<String> certified = Stream.concat(
                         Stream.of("admin.needClientAuth").filter(source::flag),

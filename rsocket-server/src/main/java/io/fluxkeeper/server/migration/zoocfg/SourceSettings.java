@@ -16,7 +16,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +29,6 @@ final class SourceSettings {
     static final String PREFIX = "zookeeper.";
 
     private static final long FILE_BYTES_MAX = 1 << 20;
-
-    /** The scripts that {@code zkServer.sh} sources from the configuration directory, in the order it reads them. */
-    private static final List<String> SCRIPTS = List.of("zookeeper-env.sh", "java.env");
-
-    private static final Pattern FLAG =
-            Pattern.compile("(?<![\\w-])-D([\\w.-]+)=(?:\\\\?([\"'])(.*?)\\\\?\\2|([^\\s\"']*))");
 
     /** The system properties that affect ZooKeeper although they do not start with {@code zookeeper.}. */
     private static final Pattern UNPREFIXED = Pattern.compile(
@@ -52,17 +45,17 @@ final class SourceSettings {
     private final SortedMap<String, String> values = new TreeMap<>();
     private final Set<String> handled = new HashSet<>();
 
-    /** The keys whose values come from a script and use shell variables. */
+    /** The keys whose values only running the start scripts would reveal. */
     private final Set<String> unexpanded = new HashSet<>();
 
     private final List<Path> files = new ArrayList<>();
 
-    SourceSettings(Path file, Map<String, String> systemProperties) throws IOException {
-        for (String name : SCRIPTS) {
-            if (Files.exists(file.resolveSibling(name))) {
-                readScript(file.resolveSibling(name));
-            }
+    SourceSettings(Path file, Map<String, String> systemProperties, List<Path> scripts) throws IOException {
+        ServerOptions options = new ServerOptions();
+        for (Path script : scripts) {
+            options.read(script, read(script));
         }
+        options.properties().forEach((name, value) -> putProperty(name, value, ServerOptions.isUnknown(value)));
         systemProperties.forEach((name, value) -> putProperty(name, value, false));
         readProperties(file);
         String dynamic = text("dynamicConfigFile");
@@ -73,14 +66,6 @@ final class SourceSettings {
         }
         if (names("dataDir|clientPort|secureClientPort|server\\.\\d+").isEmpty()) {
             throw new IOException(file + " is not a zoo.cfg: it has no dataDir=, clientPort= or server.1= line");
-        }
-    }
-
-    private void readScript(Path script) throws IOException {
-        Matcher flag = FLAG.matcher(read(script).replaceAll("\\\\\\R", "").replaceAll("(?m)(^|\\s)#.*", ""));
-        while (flag.find()) {
-            String value = flag.group(3) == null ? flag.group(4) : flag.group(3);
-            putProperty(flag.group(1), value, value.contains("$") || value.contains("`"));
         }
     }
 
@@ -145,8 +130,10 @@ final class SourceSettings {
     /** Returns the key's value, or null if the key is absent or empty. */
     @Nullable String text(String name) {
         if (unexpanded.contains(name)) {
-            throw new IllegalArgumentException(name + " is set with a shell variable; pass its value as -D"
-                    + (UNPREFIXED.matcher(name).matches() ? "" : PREFIX) + name + "=VALUE");
+            throw new IllegalArgumentException(
+                    name + " is set with a shell variable, under a condition, or perhaps not for the server;"
+                            + " pass the running server's value, which may be empty, as -D"
+                            + (UNPREFIXED.matcher(name).matches() ? "" : PREFIX) + name + "=VALUE");
         }
         handled.add(name);
         String value = values.get(name);

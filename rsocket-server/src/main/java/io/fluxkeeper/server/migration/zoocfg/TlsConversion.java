@@ -12,7 +12,7 @@ import java.util.List;
 record TlsConversion(SourceSettings source, ConvertedConfig target) {
     void convertClients() {
         boolean unified = source.flag("client.portUnification");
-        boolean secure = source.number("secureClientPort", -1) >= 0;
+        boolean secure = source.number("secureClientPort", -1) > 0;
         if (!secure && !unified) {
             return;
         }

@@ -21,8 +21,13 @@ public final class ZooCfg {
             paramLabel = "NAME=VALUE",
             mapFallbackValue = "",
             description = "With a zoo.cfg: a system property of the ZooKeeper server. Properties are also read from"
-                    + " java.env and zookeeper-env.sh in the same directory.")
+                    + " java.env, zookeeper-env.sh and Debian's environment in the same directory.")
     private Map<String, String> systemProperties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--ignore-scripts",
+            description = "With a zoo.cfg: take system properties only from -D, not from the start scripts.")
+    private boolean ignoreScripts;
 
     @Option(
             names = "--id",
@@ -37,7 +42,10 @@ public final class ZooCfg {
      */
     public List<String> convert(Path file) throws IOException {
         try {
-            return convert(new SourceSettings(file, systemProperties), new ConvertedConfig());
+            return convert(
+                    new SourceSettings(
+                            file, systemProperties, ignoreScripts ? List.of() : ServerOptions.scriptsOf(file)),
+                    new ConvertedConfig());
         } catch (IllegalArgumentException refused) {
             throw new IOException("cannot convert " + file + ": " + refused.getMessage(), refused);
         }
