@@ -102,6 +102,12 @@ public final class SemanticsVersion {
     /** Adds the operations of locks, queues and counters, and the removal of unused lock paths. */
     public static final int RECIPES = 7;
 
+    /** The session timeouts of ZooKeeper clients are settings of their own. */
+    public static final int ZOOKEEPER_TIMEOUTS = 7;
+
+    /** A peer that supports this version answers the administrative requests that other peers relay. */
+    public static final int RELAYS = 7;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

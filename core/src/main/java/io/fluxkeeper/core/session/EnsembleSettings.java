@@ -43,12 +43,6 @@ public record EnsembleSettings(
      */
     public static final EnsembleSettings DEFAULT = initialSettings();
 
-    /** ZooKeeper's default minimum session timeout, which its clients expect. */
-    private static final int ZOOKEEPER_TIMEOUT_MILLIS_MIN = 4_000;
-
-    /** ZooKeeper's default maximum session timeout, which its clients expect. */
-    private static final int ZOOKEEPER_TIMEOUT_MILLIS_MAX = 40_000;
-
     public EnsembleSettings {
         require(semanticsVersion >= SemanticsVersion.FOUNDING, SemanticsVersion.SETTING, semanticsVersion);
         require(sessionTimeoutMillisMin > 0, "sessionTimeoutMillisMin", sessionTimeoutMillisMin);
@@ -71,24 +65,21 @@ public record EnsembleSettings(
         return Math.max(sessionTimeoutMillisMin, Math.min(wanted, sessionTimeoutMillisMax));
     }
 
-    /**
-     * The minimum session timeout for ZooKeeper clients. This is {@code sessionTimeoutMillisMin} if an operator has
-     * changed that setting from its default; otherwise it is ZooKeeper's default minimum.
-     */
+    /** The minimum session timeout for ZooKeeper clients. */
     public int zooKeeperTimeoutMillisMin() {
-        return sessionTimeoutMillisMin == DEFAULT.sessionTimeoutMillisMin
-                ? ZOOKEEPER_TIMEOUT_MILLIS_MIN
-                : sessionTimeoutMillisMin;
+        return zooKeeperBound(
+                SettingDefinition.ZOOKEEPER_TIMEOUT_MIN, sessionTimeoutMillisMin, DEFAULT.sessionTimeoutMillisMin);
     }
 
-    /**
-     * The maximum session timeout for ZooKeeper clients. This is {@code sessionTimeoutMillisMax} if an operator has
-     * changed that setting from its default; otherwise it is ZooKeeper's default maximum.
-     */
+    /** The maximum session timeout for ZooKeeper clients. */
     public int zooKeeperTimeoutMillisMax() {
-        return sessionTimeoutMillisMax == DEFAULT.sessionTimeoutMillisMax
-                ? ZOOKEEPER_TIMEOUT_MILLIS_MAX
-                : sessionTimeoutMillisMax;
+        return zooKeeperBound(
+                SettingDefinition.ZOOKEEPER_TIMEOUT_MAX, sessionTimeoutMillisMax, DEFAULT.sessionTimeoutMillisMax);
+    }
+
+    /** Older semantics versions do not store the bound, and apply the general one if that differs from its default. */
+    private int zooKeeperBound(SettingDefinition bound, int general, int generalDefault) {
+        return Math.toIntExact(added.getOrDefault(bound.name(), general == generalDefault ? bound.initial() : general));
     }
 
     /** How often the leader scans for containers to delete; 0 if the semantics version has no containers. */
@@ -165,11 +156,33 @@ public record EnsembleSettings(
         for (SettingDefinition setting : SettingDefinition.of((int) Math.min(version, Integer.MAX_VALUE))) {
             rows.putIfAbsent(setting.name(), setting.initial());
         }
+        // A general bound also applies to ZooKeeper clients, unless the same change names theirs.
+        rows.replace(
+                SettingDefinition.ZOOKEEPER_TIMEOUT_MIN.name(),
+                changes.getOrDefault("sessionTimeoutMillisMin", (long) zooKeeperTimeoutMillisMin()));
+        rows.replace(
+                SettingDefinition.ZOOKEEPER_TIMEOUT_MAX.name(),
+                changes.getOrDefault("sessionTimeoutMillisMax", (long) zooKeeperTimeoutMillisMax()));
         changes.forEach((name, value) -> {
             requireChangeable(name, value, rows);
             rows.put(name, value);
         });
-        return ofNames(rows);
+        EnsembleSettings changed = ofNames(rows);
+        changes.forEach(changed::requireEffective);
+        return changed;
+    }
+
+    /** Rejects a bound for ZooKeeper clients that another bound would override. */
+    private void requireEffective(String name, long value) {
+        boolean isBound = name.equals(SettingDefinition.ZOOKEEPER_TIMEOUT_MIN.name())
+                || name.equals(SettingDefinition.ZOOKEEPER_TIMEOUT_MAX.name());
+        int least = negotiatedTimeoutMillis(zooKeeperTimeoutMillisMin());
+        int most = negotiatedTimeoutMillis(zooKeeperTimeoutMillisMax());
+        if (isBound && (value < least || value > most)) {
+            throw new IllegalArgumentException(name + " cannot be " + value
+                    + ": the bounds for ZooKeeper clients must be in order, and within those for all sessions, "
+                    + sessionTimeoutMillisMin + " to " + sessionTimeoutMillisMax);
+        }
     }
 
     private static void requireChangeable(String name, long value, SortedMap<String, Long> rows) {

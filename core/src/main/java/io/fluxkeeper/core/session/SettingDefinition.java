@@ -28,11 +28,21 @@ public record SettingDefinition(String name, int since, long initial, long min, 
     /** Whether ACLs are enforced: 1 for yes, 0 for no. */
     public static final String ENFORCE_ACLS = "enforceAcls";
 
+    /** The minimum session timeout of ZooKeeper clients. Its initial value is ZooKeeper's default. */
+    static final SettingDefinition ZOOKEEPER_TIMEOUT_MIN = new SettingDefinition(
+            "zooKeeperTimeoutMillisMin", SemanticsVersion.ZOOKEEPER_TIMEOUTS, 4_000, 100, HOUR_MILLIS);
+
+    /** The maximum session timeout of ZooKeeper clients. Its initial value is ZooKeeper's default. */
+    static final SettingDefinition ZOOKEEPER_TIMEOUT_MAX = new SettingDefinition(
+            "zooKeeperTimeoutMillisMax", SemanticsVersion.ZOOKEEPER_TIMEOUTS, 40_000, 1_000, 24 * HOUR_MILLIS);
+
     /** All settings that this release supports, by name. */
     private static final Map<String, SettingDefinition> ALL = byName(List.of(
             fixed(SemanticsVersion.SETTING, FIRST, SemanticsVersion.FOUNDING),
             new SettingDefinition("sessionTimeoutMillisMin", FIRST, 1_000, 100, HOUR_MILLIS),
             new SettingDefinition("sessionTimeoutMillisMax", FIRST, 60_000, 1_000, 24 * HOUR_MILLIS),
+            ZOOKEEPER_TIMEOUT_MIN,
+            ZOOKEEPER_TIMEOUT_MAX,
             new SettingDefinition("sessionsMax", FIRST, 100_000, 1, 1_000_000),
             fixed("windowWritesMax", FIRST, 1_024),
             fixed("replyTableBytesMax", FIRST, 4 << 20),

@@ -83,4 +83,17 @@ class EnsembleSettingsTest {
     private static TreeMap<String, Long> changes(String name, long value, String other, long otherValue) {
         return new TreeMap<>(Map.of(name, value, other, otherValue));
     }
+
+    @Test
+    void boundsForZooKeeperClientsSurviveAnUpgradeAndFollowTheGeneralOnes() {
+        EnsembleSettings upgraded = FOUNDING.with(changes("semanticsVersion", 6, "sessionTimeoutMillisMax", 90_000))
+                .with(changes("semanticsVersion", 7));
+        assertThat(upgraded.byName())
+                .containsEntry("zooKeeperTimeoutMillisMin", 4_000L)
+                .containsEntry("zooKeeperTimeoutMillisMax", 90_000L);
+        assertThat(upgraded.with(changes("sessionTimeoutMillisMin", 1_000)).zooKeeperTimeoutMillisMin())
+                .isEqualTo(1_000);
+        assertThatThrownBy(() -> upgraded.with(changes("zooKeeperTimeoutMillisMax", 100_000)))
+                .hasMessageContaining("1000 to 90000");
+    }
 }

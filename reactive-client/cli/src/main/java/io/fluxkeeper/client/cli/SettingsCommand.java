@@ -46,6 +46,7 @@ final class SettingsCommand extends ServiceCommand {
             service.awaitWrite(client.admin().changeSettings(changes));
         }
         ServerReply.Settings settings = service.await(client.admin().settings());
+        warnOfIgnoredDefaults(changes, settings);
         List<ServerReply.SettingValue> shown = settings.settings().stream()
                 .filter(setting -> changes.isEmpty() || changes.containsKey(setting.name()))
                 .toList();
@@ -107,5 +108,22 @@ final class SettingsCommand extends ServiceCommand {
         return known.size() < 2
                 ? null
                 : "Not every peer supports the newest semantics version: " + String.join(", ", each);
+    }
+
+    /** Before semantics version 7, an ensemble cannot store that a session timeout was set to its default. */
+    private void warnOfIgnoredDefaults(Map<String, Long> changes, ServerReply.Settings settings) {
+        if (settings.settings().stream().anyMatch(setting -> setting.name().equals("zooKeeperTimeoutMillisMax"))) {
+            return;
+        }
+        Map.of("sessionTimeoutMillisMin", 1_000L, "sessionTimeoutMillisMax", 60_000L)
+                .forEach((name, initial) -> {
+                    if (initial.equals(changes.get(name))) {
+                        environment()
+                                .console()
+                                .printError("warning: before semantics version 7, " + name + "=" + initial
+                                        + " does not apply to ZooKeeper clients; use " + (initial + 1)
+                                        + ", or raise the version and repeat this");
+                    }
+                });
     }
 }
