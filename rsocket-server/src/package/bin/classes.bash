@@ -67,7 +67,8 @@ add_archive_options() {
     # The jars of all builds have the same modification time, so the cache goes by their change time.
     directory=$(cache_directory 2> /dev/null) && directory+=/$(fingerprint '%s %Y %Z' '%z %m %c') || return 0
     if [ ! -f "$directory/classes.fingerprint" ]; then
-      create_in_background "$directory" > /dev/null 2>&1 || true
+      # Under `fluxkeeper lock`, the background process would keep the lock.
+      [ -n "${FLUXKEEPER_FENCE:-}" ] || create_in_background "$directory" > /dev/null 2>&1 || true
       return 0
     fi
   fi

@@ -119,3 +119,16 @@ add_command_options() {
   options+=("@$home/bin/cli.options")
   has "$COLLECTOR" "$user" || options+=(-XX:+UseSerialGC)
 }
+
+# Sets $java_locale to a UTF-8 locale if there is none, as under cron. Java would lose all but ASCII in arguments.
+# shellcheck disable=SC2034 # the launcher reads the variable
+choose_locale() {
+  java_locale=
+  # Java falls back to ASCII if any category names a locale that is not installed, which `locale` reports.
+  [[ $(locale charmap 2>&1) =~ ANSI_X3|ASCII|locale: ]] || return 0
+  case $OSTYPE in
+    darwin*) java_locale=en_US.UTF-8 ;;
+    *) java_locale=C.UTF-8 ;;
+  esac
+  options+=("-Dfluxkeeper.callerLocale=${LC_ALL:-}")
+}
