@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StatusRequest;
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
@@ -51,7 +52,12 @@ public final class FluxkeeperAdmin {
 
     /** Returns the administrative operations on the connected peer. */
     public PeerOperations peer() {
-        return new PeerOperations(session);
+        return new PeerOperations(session, null);
+    }
+
+    /** Returns the administrative operations on any member, to which the connected peer relays them. They fail with {@link NotReachableException} if that member does not answer. Both peers must run version 0.5 or later. */
+    public PeerOperations peer(PeerId member) {
+        return new PeerOperations(session, member);
     }
 
     /** Returns the API with which operators manage user accounts. */

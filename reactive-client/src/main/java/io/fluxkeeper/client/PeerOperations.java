@@ -5,18 +5,24 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Administrative operations on one peer. All requests go to the connected peer, so use a client with a single address.
+ * Administrative operations on one peer. That is the connected peer, or a member to which it relays the requests.
  * Once the ensemble has users, only operators may call {@link #clients} and {@link #handOver}.
  */
 public final class PeerOperations {
     private final ClientSession session;
 
-    PeerOperations(ClientSession session) {
+    /** The member that answers; null for the connected peer. */
+    private final @Nullable PeerId member;
+
+    PeerOperations(ClientSession session, @Nullable PeerId member) {
+        this.member = member;
         this.session = session;
     }
 
@@ -30,12 +36,12 @@ public final class PeerOperations {
     }
 
     private Mono<ServerReply.Clients> page(@Nullable Long after) {
-        return session.read(Routes.PEER_CLIENTS, stamp -> new ClientRequest.ListClients(after, null));
+        return send(Routes.PEER_CLIENTS, new ClientRequest.ListClients(after, null), ServerReply.Relayed::clients);
     }
 
     /** Measures how long this peer takes to make writes durable. */
     public Mono<ServerReply.Measured> measure() {
-        return session.read(Routes.PEER_MEASURE, stamp -> new ClientRequest.MeasurePeer());
+        return send(Routes.PEER_MEASURE, new ClientRequest.MeasurePeer(), ServerReply.Relayed::measured);
     }
 
     /**
@@ -46,6 +52,32 @@ public final class PeerOperations {
      * @param to the next leader; null for any peer
      */
     public Mono<ServerReply.HandedOver> handOver(@Nullable PeerId to) {
-        return session.read(Routes.ENSEMBLE_HAND_OVER, stamp -> new ClientRequest.HandOver(to));
+        return send(
+                Routes.ENSEMBLE_HAND_OVER,
+                new ClientRequest.HandOver(to),
+                done -> new ServerReply.HandedOver(done.zxid()));
+    }
+
+    /** This peer's view of itself and the ensemble. */
+    public Mono<ServerReply.Status> status() {
+        return send(Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), ServerReply.Relayed::status);
+    }
+
+    private <Q extends ClientRequest, R extends ServerReply> Mono<R> send(
+            Routes.Route<Q, R> route, Q request, Function<ServerReply.Relayed, @Nullable R> part) {
+        if (member == null) {
+            return session.read(route, stamp -> request);
+        }
+        ClientRequest.Relay relay = new ClientRequest.Relay(
+                member,
+                route.name(),
+                request instanceof ClientRequest.ListClients page ? page.after() : null,
+                request instanceof ClientRequest.HandOver transfer ? transfer.to() : null);
+        return session.read(Routes.PEER_RELAY, stamp -> relay).map(relayed -> {
+            if (relayed.failure() != null) {
+                throw new NotReachableException(relayed.failure(), null);
+            }
+            return Objects.requireNonNull(part.apply(relayed));
+        });
     }
 }

@@ -1,6 +1,8 @@
 package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.link.process.Signals;
+import io.fluxkeeper.link.process.SystemText;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
@@ -9,6 +11,7 @@ import io.fluxkeeper.server.process.AuditFile;
 import io.fluxkeeper.server.process.DataOverride;
 import io.fluxkeeper.server.process.Flags;
 import io.fluxkeeper.server.process.HeapExhausted;
+import io.fluxkeeper.server.process.NetworkWait;
 import io.fluxkeeper.server.process.ProcessLogging;
 import io.fluxkeeper.server.process.SystemdNotifier;
 import io.fluxkeeper.server.runtime.PeerAssembly;
@@ -18,10 +21,13 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -41,6 +47,9 @@ public final class Main {
     public static final int NOT_REACHED = 3;
     /** The exit code when a component failed while the peer was running (EX_SOFTWARE in sysexits.h). */
     public static final int FAILED = 70;
+
+    /** The exit code that asks systemd for a restart, because the network is not ready (EX_TEMPFAIL in sysexits.h). */
+    static final int TRY_AGAIN = 75;
 
     /**
      * The system property that controls Netty's leak detection. By default, leak detection samples every 128th buffer,
@@ -118,6 +127,11 @@ public final class Main {
      * @return the exit code
      */
     int run(String... args) {
+        try {
+            Arrays.stream(args).forEach(argument -> SystemText.requireIntact(argument, "an argument"));
+        } catch (IllegalArgumentException altered) {
+            return printError(oneLine(altered), WRONG_CONFIGURATION);
+        }
         if (args.length > 0 && Tools.has(args[0])) {
             try {
                 new Tools(out).run(args[0], Arrays.copyOfRange(args, 1, args.length));
@@ -130,6 +144,7 @@ public final class Main {
     }
 
     private int runPeer(String... args) {
+        process.surviveReloadSignals();
         Flags flags = new Flags();
         CommandLine commandLine = new CommandLine(flags).setCaseInsensitiveEnumValuesAllowed(true);
         // Add --help here and not in Flags: the restore command also uses Flags, and already has a help option.
@@ -170,6 +185,10 @@ public final class Main {
     }
 
     private int run(ServerConfig config, boolean bare) {
+        String offline = process.awaitNetwork(config);
+        if (offline != null && SystemdNotifier.isExpected()) {
+            return printError(offline, TRY_AGAIN);
+        }
         FluxkeeperServer server;
         try {
             server = FluxkeeperServer.builder()
@@ -264,6 +283,14 @@ public final class Main {
          * memory too.
          */
         default void onHeapExhausted() {}
+
+        /** Keeps the process alive on the signals that make other servers reload their configuration or logs. */
+        default void surviveReloadSignals() {}
+
+        /** Waits for the peer's addresses. Returns null if they are usable, and otherwise the problem. */
+        default @Nullable String awaitNetwork(ServerConfig config) {
+            return null;
+        }
     }
 
     /** Handles SIGTERM and SIGINT with a shutdown hook. */
@@ -276,6 +303,28 @@ public final class Main {
         @Override
         public void onHeapExhausted() {
             HeapExhausted.halt();
+        }
+
+        @Override
+        public void surviveReloadSignals() {
+            for (String signal : List.of("HUP", "USR1")) {
+                Signals.handle(
+                        signal,
+                        () -> LoggerFactory.getLogger(Main.class)
+                                .info(
+                                        "Ignoring SIG{}: certificates are reloaded automatically, and other changes need a restart",
+                                        signal));
+            }
+        }
+
+        @Override
+        public @Nullable String awaitNetwork(ServerConfig config) {
+            try {
+                return NetworkWait.await(config, NetworkWait.WAIT_MAX);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                return "interrupted while waiting for the network";
+            }
         }
 
         private static void stop(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code) {

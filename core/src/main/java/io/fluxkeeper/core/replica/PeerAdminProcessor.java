@@ -46,6 +46,9 @@ final class PeerAdminProcessor {
             context.output.reply(from.handle(), clients(page));
         } else if (request instanceof ClientRequest.HandOver transfer) {
             transferLeadership(from.handle(), transfer.to());
+        } else if (request instanceof ClientRequest.Relay) {
+            // This reply tells the host that the request is authorized. The host fetches the other member's answer.
+            context.output.reply(from.handle(), ServerReply.Relayed.empty(context.state.applied(), null));
         } else {
             context.output.reply(from.handle(), new ServerReply.Measured(context.state.applied(), self(), 0, 0, 0, -1));
         }

@@ -381,7 +381,8 @@ public final class Replica {
                 context.broadcast.servingFollowers().size(),
                 state.settings().zooKeeperTimeoutMillisMin(),
                 state.settings().zooKeeperTimeoutMillisMax(),
-                context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, identities),
+                !context.config.access().strict()
+                        || context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, identities),
                 members.quorumStats(reads.pendingReadIndexes()),
                 fifo.dataWatches());
     }

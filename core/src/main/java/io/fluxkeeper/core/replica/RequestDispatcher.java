@@ -198,7 +198,8 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
 
     @Override
     public void onPeerRequest(Requested from, ClientRequest.PeerRequest request) {
-        Action action = request instanceof ClientRequest.HandOver ? Action.TRANSFER_LEADERSHIP : Action.LIST_CLIENTS;
+        ClientRequest wanted = request instanceof ClientRequest.Relay relay ? relay.relayed() : request;
+        Action action = wanted instanceof ClientRequest.HandOver ? Action.TRANSFER_LEADERSHIP : Action.LIST_CLIENTS;
         if (isOpen(from) && (request.needsNoOperator() || authorize(from, action))) {
             peer.handle(from, request);
         }

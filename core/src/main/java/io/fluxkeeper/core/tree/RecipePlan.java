@@ -64,6 +64,10 @@ final class RecipePlan {
             return queues.leave(leave);
         } else if (operation instanceof RecipeOperation.Held held) {
             return check(held);
+        } else if (operation instanceof RecipeOperation.Sequence sequence) {
+            Znode parent = steps.require(Acl.ADMIN, sequence.path());
+            steps.plan().put(sequence.target(), parent.withCreatesAtLeast(sequence.next()));
+            return new OperationResult.Checked();
         }
         return add((RecipeOperation.Add) operation);
     }

@@ -712,7 +712,8 @@ public final class TreePlan {
         return slot == null ? tree.get(path) : slot.after;
     }
 
-    private void put(String path, @Nullable Znode znode) {
+    /** Plans a znode without an entry in the change log. */
+    void put(String path, @Nullable Znode znode) {
         put(slotFor(path), znode);
     }
 

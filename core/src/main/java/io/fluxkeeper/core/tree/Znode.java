@@ -215,6 +215,11 @@ public final class Znode {
         return withChildren(pzxid(), Math.max(creates, left), left);
     }
 
+    /** Returns a copy whose next sequential child gets at least this number. An overflowed counter stays as it is. */
+    Znode withCreatesAtLeast(int next) {
+        return creates < 0 || creates >= next ? this : withChildren(pzxid(), next, numChildren);
+    }
+
     private Znode withChildren(Zxid zxid, int newCreates, int newNumChildren) {
         return new Znode(
                 data,

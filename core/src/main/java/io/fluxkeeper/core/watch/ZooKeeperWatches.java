@@ -64,6 +64,9 @@ public final class ZooKeeperWatches {
 
         boolean enforcesAcls();
 
+        /** Whether an unreadable znode hides the events of its descendants. In ZooKeeper, it does not. */
+        boolean hidesDescendants();
+
         /**
          * Reports that this znode's ACL would have hidden a descendant's event from the client if ACLs were enforced.
          */
@@ -271,7 +274,7 @@ public final class ZooKeeperWatches {
         if (recursive.isEmpty()) {
             return watching;
         }
-        if (!PathAcls.exist(tree, log.acls())) {
+        if (!readers.hidesDescendants() && !Users.isWithin(path) || !PathAcls.exist(tree, log.acls())) {
             recursive.forEachAlong(path, (connections, top) -> watching.addAll(connections));
             return watching;
         }

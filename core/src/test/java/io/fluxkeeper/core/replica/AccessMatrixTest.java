@@ -63,6 +63,7 @@ class AccessMatrixTest {
             ClientRequest.ListClients.class,
             ClientRequest.MeasurePeer.class,
             ClientRequest.HandOver.class,
+            ClientRequest.Relay.class,
             FifoRequest.Refuse.class,
             FifoRequest.KeepAcl.class,
             FifoRequest.Pass.class,

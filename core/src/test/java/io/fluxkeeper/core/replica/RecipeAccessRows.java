@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.AccessRows.Row;
 import io.fluxkeeper.core.state.StateHarness;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ final class RecipeAccessRows {
     private void values() {
         write("put", List.of(WRITE), s -> new RecipeOperation.Put(s.znode, null));
         write("put, with parents", List.of(CREATE), s -> new RecipeOperation.Put(missing(s), null));
+        write("sequence", List.of(Acl.ADMIN), s -> new RecipeOperation.Sequence(s.znode, 100));
         write("add", List.of(READ, WRITE), s -> new RecipeOperation.Add(s.znode, 1L));
         write("add, with parents", List.of(CREATE), s -> new RecipeOperation.Add(missing(s), 1L));
     }

@@ -48,6 +48,7 @@ class TransactionCodecTest {
             new RecipeOperation.Finish(A, "b", ZXID, Disposition.RETRY, 2L, 3L, null),
             new RecipeOperation.Finish(A, "b", ZXID, Disposition.FAIL, 0L, 0L, "c"),
             new RecipeOperation.Leave(A, ZXID, List.of(new ClaimId("b", new Zxid(10)))),
+            new RecipeOperation.Sequence(A, 7),
             new RecipeOperation.Add(A, -2L),
             new RecipeOperation.Put(A, new byte[] {7}));
 

@@ -38,6 +38,11 @@ class WatchLimitsTest {
 
     private static final class Unrestricted implements ZooKeeperWatches.ReadAuthorizer {
         @Override
+        public boolean hidesDescendants() {
+            return true;
+        }
+
+        @Override
         public boolean mayRead(long connection, String path, List<Acl> acl) {
             return true;
         }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -83,6 +85,11 @@ public interface AdminEndpoint {
             json.put("items", items);
             json.put("next", next);
             return json(json);
+        }
+
+        /** Builds a redirect. Its body is the location. */
+        static AdminResponse redirect(String location) {
+            return new AdminResponse(HttpResponseStatus.FOUND, "text/plain", location.getBytes(UTF_8));
         }
 
         static AdminResponse error(HttpResponseStatus status, String message) {

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fluxkeeper.server.admin.AdminEndpoint.AdminResponse;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Identities;
@@ -112,6 +114,10 @@ public final class AdminListener {
         if (request.method().equals(HttpMethod.HEAD) && query.path().equals(BackupPage.PATH)) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/backup supports only GET"));
         }
+        if (query.path().equals(ConsolePage.FILES)) {
+            // The console's links are relative, so it works only without the slash. A proxy may have added a prefix.
+            return Mono.just(AdminResponse.redirect("../console"));
+        }
         AdminEndpoint page = page(query);
         if (page == null) {
             return Mono.just(
@@ -120,7 +126,9 @@ public final class AdminListener {
                             : AdminResponse.error(
                                     HttpResponseStatus.NOT_FOUND, "unknown path; available paths: " + names()));
         }
-        if (!isRead(request.method()) && !page.canChange()) {
+        // HAProxy sends its health checks with OPTIONS.
+        boolean isCheck = request.method().equals(HttpMethod.OPTIONS) && page instanceof ProbePage;
+        if (!isCheck && !isRead(request.method()) && !page.canChange()) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this path supports only GET"));
         }
         if (page.asksForCredentials() && PortTls.isMissing(channelOf(request))) {
@@ -156,7 +164,7 @@ public final class AdminListener {
     }
 
     private @Nullable AdminEndpoint page(AdminRequest query) {
-        AdminEndpoint open = pages.get(query.path());
+        AdminEndpoint open = pages.get(query.path().replaceFirst("/$", ""));
         Opened known = opened;
         if (open != null || known == null) {
             return open;
@@ -235,6 +243,8 @@ public final class AdminListener {
                     .header("Content-Security-Policy", ConsolePage.POLICY);
             if (ready.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
                 response.header(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+            } else if (ready.status().equals(HttpResponseStatus.FOUND)) {
+                response.header(HttpHeaderNames.LOCATION, new String(ready.body(), UTF_8));
             }
             Flux<byte[]> parts = ready.parts();
             return parts == null

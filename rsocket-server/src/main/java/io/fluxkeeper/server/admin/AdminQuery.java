@@ -7,18 +7,17 @@ import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaInspector;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
-import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.front.LocalRequests;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 
 /** Sends requests to the local replica on behalf of an operator, bypassing ACLs. */
@@ -56,7 +55,8 @@ public final class AdminQuery {
     }
 
     private Mono<ServerReply> submit(BiFunction<Long, ReplyHandle, ReplicaInput> input) {
-        return Mono.<ServerReply>create(sink -> send(input, sink))
+        return LocalRequests.submit(front, input)
+                .switchIfEmpty(Mono.error(AdminQuery::tooBusy))
                 .publishOn(scheduler)
                 .flatMap(reply -> reply instanceof ServerReply.Refused refused
                         ? Mono.error(
@@ -107,23 +107,6 @@ public final class AdminQuery {
             case OUTCOME_UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
             default -> code.passes() ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpResponseStatus.BAD_REQUEST;
         };
-    }
-
-    /**
-     * Sends the request to the replica. The replica sees each request as a separate client connection, which closes
-     * after the response.
-     */
-    private void send(BiFunction<Long, ReplyHandle, ReplicaInput> input, MonoSink<ServerReply> sink) {
-        long number = front.port().nextNumber();
-        ReplyHandle handle = (reply, applied) -> {
-            front.mailbox().internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
-            sink.success(reply);
-        };
-        if (front.mailbox().client(input.apply(number, handle))) {
-            sink.onDispose(() -> front.mailbox().internal(new ReplicaInput.ConnectionClosed(number)));
-        } else {
-            sink.error(tooBusy());
-        }
     }
 
     private static AdminEndpoint.AdminRequestException tooBusy() {

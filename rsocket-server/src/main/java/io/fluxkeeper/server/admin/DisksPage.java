@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -9,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /disks}: the free space and latency of each peer's journal disk, queried through its client port. */
+/** {@code /disks}: the free space and latency of each peer's journal disk, queried over its link, or else through its client port. */
 public record DisksPage(MemberAddresses members, PeersByClient peers) implements AdminEndpoint {
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
@@ -17,7 +18,10 @@ public record DisksPage(MemberAddresses members, PeersByClient peers) implements
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         return members.list()
-                .flatMapSequential(address -> disk(address, query.token()))
+                .flatMapSequential(
+                        member -> members.ask(member.getKey(), Routes.PEER_MEASURE, ServerReply.Relayed::measured)
+                                .map(measured -> json(member.getValue(), measured))
+                                .switchIfEmpty(disk(member.getValue(), query.token())))
                 .collectList()
                 .map(AdminResponse::json);
     }

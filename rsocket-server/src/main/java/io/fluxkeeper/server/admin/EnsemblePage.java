@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -13,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /ensemble}: the status of each peer, queried through its client port. */
+/** {@code /ensemble}: the status of each peer, queried over its link, or else through its client port. */
 public record EnsemblePage(MemberAddresses members, PeersByClient peers) implements AdminEndpoint {
     /**
      * How long to wait for each peer's status. This is shorter than the request timeout, so that one unresponsive peer
@@ -25,7 +26,10 @@ public record EnsemblePage(MemberAddresses members, PeersByClient peers) impleme
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         return members.list()
-                .flatMapSequential(address -> status(address, query.token()))
+                .flatMapSequential(
+                        member -> members.ask(member.getKey(), Routes.ENSEMBLE_STATUS, ServerReply.Relayed::status)
+                                .map(status -> new PeerStatus(member.getValue(), status, null))
+                                .switchIfEmpty(status(member.getValue(), query.token())))
                 .collectList()
                 .map(peers -> {
                     Zxid newest = peers.stream()

@@ -2,10 +2,11 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.link.tls.ClientTls;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -23,7 +24,7 @@ import reactor.core.scheduler.Schedulers;
  * @param plain whether {@code access.plain} lets users' tokens cross the network unencrypted
  */
 public record PeersByClient(
-        List<String> addresses,
+        SortedMap<PeerId, String> addresses,
         String own,
         @Nullable ClientTls tls,
         @Nullable ClientTls ownTls,

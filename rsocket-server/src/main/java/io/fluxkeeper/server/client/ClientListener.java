@@ -54,7 +54,12 @@ public final class ClientListener {
      * @param loops the event loops to run on; the caller must dispose of them after {@link Listening#stop}
      */
     public ClientListener(FrontServices front, PeerMeters meters, LoopResources loops) {
-        this(front, new WatchBudget(front.limits().watchBytesMax(), new AtomicLong()::addAndGet), meters, loops);
+        this(
+                front,
+                new WatchBudget(front.limits().watchBytesMax(), new AtomicLong()::addAndGet),
+                meters,
+                loops,
+                PeerRelay.Members.NONE);
     }
 
     /**
@@ -62,10 +67,21 @@ public final class ClientListener {
      *
      * @param watchBudget the shared budget; the replica counts the watches of ZooKeeper clients against it
      */
-    public ClientListener(FrontServices front, WatchBudget watchBudget, PeerMeters meters, LoopResources loops) {
+    public ClientListener(
+            FrontServices front,
+            WatchBudget watchBudget,
+            PeerMeters meters,
+            LoopResources loops,
+            PeerRelay.Members members) {
+        ClientPortMetrics metrics = new ClientPortMetrics(meters, front, watchBudget);
+        HostReplyEnricher enricher = new HostReplyEnricher(front.port(), metrics);
         this.services = new ClientServices(
-                front, watchBudget, new LoopEncoders(), new ClientPortMetrics(meters, front, watchBudget));
+                front, watchBudget, new LoopEncoders(), metrics, enricher, new PeerRelay(front, enricher, members));
         this.loops = loops;
+    }
+
+    public PeerRelay relay() {
+        return services.relay();
     }
 
     /**
@@ -84,7 +100,8 @@ public final class ClientListener {
      * @param origins the web pages that may connect by WebSocket
      */
     public Mono<Listening> start(InetSocketAddress tcp, @Nullable InetSocketAddress webSocket, AllowedOrigins origins) {
-        Mono<DisposableServer> tcpServer = tcpServer(tcp);
+        Mono<DisposableServer> tcpServer = tcpServer(tcp)
+                .doOnNext(server -> services.enricher().listeningAt((InetSocketAddress) server.address()));
         if (webSocket == null) {
             return tcpServer.map(server -> new Listening(server, null));
         }

@@ -11,7 +11,13 @@ import io.fluxkeeper.server.front.RequestBudget;
 import org.jspecify.annotations.Nullable;
 
 /** The services that the connections of a listener share. */
-record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders encoders, ClientPortMetrics metrics) {
+record ClientServices(
+        FrontServices front,
+        WatchBudget watchBudget,
+        LoopEncoders encoders,
+        ClientPortMetrics metrics,
+        HostReplyEnricher enricher,
+        PeerRelay relay) {
     FrontPort port() {
         return front.port();
     }

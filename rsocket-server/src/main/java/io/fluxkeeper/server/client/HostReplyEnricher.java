@@ -5,12 +5,16 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.ConnectedClient;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.front.FrontConnection;
+import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.loop.RecentTimes;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,28 +28,82 @@ final class HostReplyEnricher {
      */
     private static final int CHARACTERS_MAX = 1 << 20;
 
-    private HostReplyEnricher() {}
+    /** The entry of a peer that was started without an ensemble, and so has no peer port. */
+    private static final Pattern WITHOUT_PEER_PORT = Pattern.compile("(.*):0:\\d+");
+
+    private final FrontPort port;
+    private final ClientPortMetrics metrics;
+    private volatile @Nullable InetSocketAddress bound;
+
+    HostReplyEnricher(FrontPort port, ClientPortMetrics metrics) {
+        this.port = port;
+        this.metrics = metrics;
+    }
+
+    void listeningAt(InetSocketAddress address) {
+        bound = address;
+    }
 
     /**
      * Returns the response with the missing data added, or unchanged if it needs none.
      *
      * @param request null if the request could not be decoded
      */
-    static ServerReply complete(ServerReply answer, @Nullable ClientRequest request, ClientServices listener) {
+    ServerReply complete(ServerReply answer, @Nullable ClientRequest request) {
         if (answer instanceof ServerReply.Clients clients && request instanceof ClientRequest.ListClients page) {
-            return complete(clients, page, listener);
+            return complete(clients, page);
         }
         if (answer instanceof ServerReply.Measured measured) {
-            RecentTimes.Summary appends = listener.metrics().journalAppends().summary();
+            RecentTimes.Summary appends = metrics.journalAppends().summary();
             return new ServerReply.Measured(
                     measured.zxid(),
                     measured.peer(),
                     appends.times(),
                     appends.medianNanos() / 1_000,
                     appends.longestNanos() / 1_000,
-                    listener.metrics().diskFreeBytes());
+                    metrics.diskFreeBytes());
         }
-        return answer;
+        if (answer instanceof ServerReply.Members members) {
+            return withBoundAddress(members);
+        }
+        return answer instanceof ServerReply.Status status ? withConnections(status) : answer;
+    }
+
+    /** A sole peer's configured entry is a placeholder, so this method lists the address at which it really listens. */
+    private ServerReply.Members withBoundAddress(ServerReply.Members members) {
+        InetSocketAddress own = bound;
+        if (own == null || members.version() != null || members.members().size() != 1) {
+            return members;
+        }
+        ServerReply.Member sole = members.members().get(0);
+        Matcher entry = WITHOUT_PEER_PORT.matcher(String.valueOf(sole.address()));
+        if (!entry.matches()) {
+            return members;
+        }
+        String host = own.getAddress().isAnyLocalAddress() ? entry.group(1) : NetUtil.toAddressString(own.getAddress());
+        String address = NetUtil.toSocketAddressString(host, 0) + ":" + own.getPort();
+        return new ServerReply.Members(
+                members.zxid(),
+                null,
+                List.of(new ServerReply.Member(sole.peer(), address, sole.wanted(), sole.votes())));
+    }
+
+    /** Fills in the connection count, which the replica does not know. */
+    private ServerReply.Status withConnections(ServerReply.Status status) {
+        return new ServerReply.Status(
+                status.zxid(),
+                status.peer(),
+                status.role(),
+                status.epoch(),
+                status.leader(),
+                status.serving(),
+                status.lastLogged(),
+                status.sessions(),
+                port.connections(),
+                status.watches(),
+                status.znodes(),
+                status.version(),
+                status.note());
     }
 
     /**
@@ -53,13 +111,12 @@ final class HostReplyEnricher {
      * known}, the replica's response to the same request. A connection that is missing from {@code known} has neither
      * sessions nor watches.
      */
-    private static ServerReply complete(
-            ServerReply.Clients known, ClientRequest.ListClients page, ClientServices listener) {
+    private ServerReply complete(ServerReply.Clients known, ClientRequest.ListClients page) {
         long after = page.after() == null ? 0 : page.after();
         int limit = page.limit() == null ? ClientRequest.ListClients.LIMIT_MAX : page.limit();
         Map<Long, ConnectedClient> byNumber = new HashMap<>();
         known.clients().forEach(client -> byNumber.put(client.connection(), client));
-        List<FrontConnection> open = listener.port().page(after, limit);
+        List<FrontConnection> open = port.page(after, limit);
         List<ConnectedClient> clients = new ArrayList<>();
         int characters = 0;
         for (FrontConnection connection : open.subList(0, Math.min(limit, open.size()))) {

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -159,26 +160,8 @@ final class PendingRequest implements ReplyHandle, Runnable {
 
     @Override
     public void deliver(ServerReply answer, Zxid applied) {
-        reply = answer instanceof ServerReply.Status status ? withConnections(status) : answer;
+        reply = answer;
         processor.connection.outbox.add(this);
-    }
-
-    /** Fills in the connection count, which the replica does not know. */
-    private ServerReply.Status withConnections(ServerReply.Status status) {
-        return new ServerReply.Status(
-                status.zxid(),
-                status.peer(),
-                status.role(),
-                status.epoch(),
-                status.leader(),
-                status.serving(),
-                status.lastLogged(),
-                status.sessions(),
-                processor.connection.listener.port().connections(),
-                status.watches(),
-                status.znodes(),
-                status.version(),
-                status.note());
     }
 
     /** Runs on the event loop once the replica has replied. */
@@ -188,8 +171,20 @@ final class PendingRequest implements ReplyHandle, Runnable {
         if (answer == null) {
             return;
         }
-        answer = HostReplyEnricher.complete(answer, request, processor.connection.listener);
         reply = null; // ignore a duplicate run
+        ConnectionServices connection = processor.connection;
+        if (request instanceof ClientRequest.Relay relay && answer instanceof ServerReply.Relayed) {
+            connection
+                    .listener
+                    .relay()
+                    .forward(relay, AccessRules.isSuper(connection.identities.known()), answer.zxid())
+                    .subscribe(relayed -> connection.channel.eventLoop().execute(() -> finish(relayed)));
+        } else {
+            finish(connection.listener.enricher().complete(answer, request));
+        }
+    }
+
+    private void finish(ServerReply answer) {
         processor.answered(this, answer);
         if (sink.isCancelled() || processor.connection.isClosing()) { // skip encoding a response that will not be read
             processor.discard(answer);

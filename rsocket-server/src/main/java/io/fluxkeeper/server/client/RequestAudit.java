@@ -166,6 +166,14 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
             if (request instanceof ClientRequest.HandOver handOver) {
                 String to = handOver.to() == null ? "" : handOver.to().toString();
                 trail.done(Routes.ENSEMBLE_HAND_OVER.name(), to, null, answer);
+            } else if (request instanceof ClientRequest.Relay relay
+                    && relay.relayed() instanceof ClientRequest.HandOver handOver) {
+                String failure = answer instanceof ServerReply.Relayed relayed ? relayed.failure() : null;
+                onPeerRequest(
+                        failure == null
+                                ? answer
+                                : ServerReply.Refused.of(answer.zxid(), ErrorCode.OUTCOME_UNKNOWN, failure),
+                        handOver);
             }
         }
 

@@ -75,9 +75,14 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             ConfigValues::cipherSuites);
     public static final ConfigKey<Advertised> ZOOKEEPER_ADVERTISED = key(
             "zookeeper.advertised",
-            "auto",
-            "HOST:PORT with a port from 1 to 65535, auto for this peer's address, or off to advertise no address",
+            "keep",
+            "HOST:PORT with a port from 1 to 65535, auto for this peer's address, off to advertise no address,"
+                    + " or keep to advertise only if the ensemble already does",
             Advertised::parse);
+
+    /** Whether the ZooKeeper port hides what ZooKeeper would reveal: names below unreadable znodes, and the list of clients. */
+    public static final ConfigKey<Boolean> ZOOKEEPER_STRICT_ACCESS =
+            key("zookeeper.strictAccess", "true", "true or false", ConfigValues::parseBoolean);
     /**
      * The maximum size of a ZooKeeper request. It corresponds to ZooKeeper's {@code jute.maxbuffer} and has the same
      * default.

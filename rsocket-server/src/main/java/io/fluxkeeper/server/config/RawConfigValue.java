@@ -1,5 +1,8 @@
 package io.fluxkeeper.server.config;
 
+import java.util.List;
+import java.util.Objects;
+
 /**
  * The unparsed value of a key.
  *
@@ -18,14 +21,19 @@ record RawConfigValue(String text, String legacyText, String where) {
      * {@code 1_000} and {@code 0x10} are accepted.
      */
     <T> T as(ConfigKey<T> key) {
-        try {
-            return key.parse(text);
-        } catch (ConfigException notAllowed) {
+        ConfigException first = null;
+        for (String spelling : List.of(text, legacyText, asSwitch())) {
             try {
-                return key.parse(legacyText);
-            } catch (ConfigException neither) {
-                throw new ConfigException(where + notAllowed.getMessage());
+                return key.parse(spelling);
+            } catch (ConfigException notAllowed) {
+                first = first == null ? notAllowed : first;
             }
         }
+        throw new ConfigException(where + Objects.requireNonNull(first).getMessage());
+    }
+
+    /** Helm, Ansible and other tools that follow YAML 1.1 rewrite {@code on} and {@code off} as booleans. */
+    private String asSwitch() {
+        return text.equalsIgnoreCase("true") ? "on" : text.equalsIgnoreCase("false") ? "off" : text;
     }
 }

@@ -129,7 +129,7 @@ public record ServerConfig(
                 clients,
                 webSocket,
                 null,
-                Advertised.AUTO,
+                Advertised.KEEP,
                 ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX.parse(ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX.defaultText()),
                 ConfigValues.WORDS,
                 data,
@@ -225,7 +225,8 @@ public record ServerConfig(
                 new AccessSettings(
                         text.find(ConfigKey.SUPER).orElseGet(Set::of),
                         text.get(ConfigKey.PLAIN),
-                        text.find(ConfigKey.REQUIRED).orElseGet(Set::of)),
+                        text.find(ConfigKey.REQUIRED).orElseGet(Set::of),
+                        text.get(ConfigKey.ZOOKEEPER_STRICT_ACCESS)),
                 text.get(ConfigKey.ADMIN).orElse(null),
                 sasl(text),
                 TlsSettings.of(text, clients.host()),

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.config;
 
+import io.fluxkeeper.link.process.SystemText;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +46,9 @@ final class Variables {
                     + " is not a valid environment variable reference; write ${NAME} or ${NAME:default}");
         }
         String value = environment.get(name);
+        if (value != null) {
+            SystemText.requireIntact(value, "the environment variable " + name);
+        }
         @Nullable String defaultValue = reference.group("otherwise");
         if (defaultValue != null) {
             return value == null || value.isEmpty() ? defaultValue : value;

@@ -11,14 +11,19 @@ import java.util.Set;
  * @param plain whether users may authenticate from other machines over unencrypted connections
  * @param required a client must authenticate with one of these schemes before any request; empty to allow anonymous
  *     clients
+ * @param strict false to reveal to ZooKeeper clients all that ZooKeeper reveals
  */
-public record AccessSettings(Set<Identity> operators, boolean plain, Set<String> required) {
+public record AccessSettings(Set<Identity> operators, boolean plain, Set<String> required, boolean strict) {
     /** The default settings. */
     public static final AccessSettings DEFAULT = new AccessSettings(Set.of(), false, Set.of());
 
     public AccessSettings {
         operators = Set.copyOf(operators);
         required = Set.copyOf(required);
+    }
+
+    public AccessSettings(Set<Identity> operators, boolean plain, Set<String> required) {
+        this(operators, plain, required, true);
     }
 
     /** Whether a client with these identities meets the authentication requirement. */

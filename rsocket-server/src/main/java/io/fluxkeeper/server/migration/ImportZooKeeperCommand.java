@@ -81,6 +81,7 @@ public final class ImportZooKeeperCommand extends Tool {
             throw new UsageException("no output file: pass --out FILE, or use --dry-run");
         }
         if (out != null) {
+            requireNamed(out);
             AtomicNewFile.requireAbsent(out);
         }
         ZooKeeperConversion conversion =

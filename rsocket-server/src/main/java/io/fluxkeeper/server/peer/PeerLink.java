@@ -56,7 +56,8 @@ final class PeerLink implements LiveConnection.Listener {
             PeerLinksConfig.Bounds bounds,
             SnapshotSender snapshotSender,
             BlobTransfer values,
-            RepairTransfer repair,
+            LinkRequests repair,
+            LinkRequests relays,
             VersionCheck versions) {}
 
     private final Shared shared;
@@ -413,10 +414,14 @@ final class PeerLink implements LiveConnection.Listener {
             @Override
             public Flux<Payload> requestStream(Payload payload) {
                 boolean isBlobRequest = BlobTransfer.isRequest(payload);
-                boolean isRepairRequest = RepairTransfer.isRequest(payload);
+                boolean isRepairRequest = shared.repair.isRequest(payload);
+                boolean isRelayed = shared.relays.isRequest(payload);
                 BinaryReader request = copyAndRelease(payload);
                 if (isRepairRequest) {
                     return shared.repair.respond(request);
+                }
+                if (isRelayed) {
+                    return shared.relays.respond(request);
                 }
                 return isBlobRequest ? shared.values.send(request) : shared.snapshotSender.fetch(number, request);
             }

@@ -48,6 +48,8 @@ public final class PeerLinks implements PeerPort {
     private final VersionCheck versions;
     private final SnapshotReceiver.Shared receiverServices;
     private final HostResolver names;
+    private final LinkRequests repairs;
+    private final LinkRequests relays;
     /** The listening server. Set once by {@link #start} and read by {@link #stop}, possibly on another thread. */
     private volatile @Nullable DisposableServer server;
 
@@ -67,6 +69,7 @@ public final class PeerLinks implements PeerPort {
             StoreTasks storeThread,
             BlobTasks valueThread,
             Function<byte[], Mono<byte[]>> repairResponder,
+            Function<byte[], Mono<byte[]>> relayResponder,
             Function<LocalState, StateMachine.Loader> loaders,
             LoopResources loops,
             PeerMeters meters) {
@@ -83,8 +86,10 @@ public final class PeerLinks implements PeerPort {
                 storeThread, mailbox, loaders, config.timing().stateTransferMax());
         this.values = new BlobTransfer(valueThread, mailbox);
         this.versions = new VersionCheck(config.self());
-        PeerLink.Shared shared = new PeerLink.Shared(
-                codec, mailbox, config.bounds(), snapshotSender, values, new RepairTransfer(repairResponder), versions);
+        this.repairs = LinkRequests.repairs(repairResponder);
+        this.relays = LinkRequests.relays(relayResponder);
+        PeerLink.Shared shared =
+                new PeerLink.Shared(codec, mailbox, config.bounds(), snapshotSender, values, repairs, relays, versions);
         this.names = HostResolver.of(config.hosts(), loops);
         this.remotePeers = new RemotePeers(config, foreign, shared, loops, names, meters);
         this.listener = new PeerListener(config, foreign, remotePeers, shared);
@@ -161,10 +166,22 @@ public final class PeerLinks implements PeerPort {
             PeerSlot slot = remotePeers.slot(peer);
             PeerLink link = slot == null ? null : slot.current();
             if (link != null && link.remoteVersions().semanticsMax() >= SemanticsVersion.REPAIR) {
-                sources.put(peer, request -> RepairTransfer.request(link, request));
+                sources.put(peer, request -> repairs.request(link, request));
             }
         }
         return sources;
+    }
+
+    /** Sends a relayed administrative request to a peer, and returns its response. Thread-safe. */
+    public Mono<byte[]> relay(PeerId peer, byte[] request) {
+        PeerSlot slot = remotePeers.slot(peer);
+        PeerLink link = slot == null ? null : slot.current();
+        if (link == null) {
+            return Mono.error(new TransferException("it is not connected to peer " + config.self()));
+        }
+        return link.remoteVersions().semanticsMax() < SemanticsVersion.RELAYS
+                ? Mono.error(new TransferException("it runs an older release, so connect to it directly"))
+                : relays.request(link, request);
     }
 
     /** Performs the steps of snapshot transfers. */

@@ -25,9 +25,14 @@ public final class SystemdNotifier {
 
     private SystemdNotifier() {}
 
+    /** Whether a service manager has started this process and expects notifications. */
+    public static boolean isExpected() {
+        return System.getenv("NOTIFY_SOCKET") != null;
+    }
+
     /** Starts reporting on a background thread. Does nothing unless a service manager expects notifications. */
     public static void start(Supplier<PeerStatus> peer) {
-        if (System.getenv("NOTIFY_SOCKET") != null) {
+        if (isExpected()) {
             Thread thread = new Thread(() -> reportUntilReady(peer), "fluxkeeper-systemd");
             thread.setDaemon(true);
             thread.start();

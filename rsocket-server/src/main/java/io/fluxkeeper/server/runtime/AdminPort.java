@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.runtime;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.server.admin.AclPage;
 import io.fluxkeeper.server.admin.AdminEndpoint;
@@ -30,6 +31,7 @@ import io.fluxkeeper.server.admin.StatusPage;
 import io.fluxkeeper.server.admin.UsersPage;
 import io.fluxkeeper.server.admin.ZnodePage;
 import io.fluxkeeper.server.admin.ZnodesPage;
+import io.fluxkeeper.server.client.PeerRelay;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.config.TlsSettings;
@@ -38,10 +40,11 @@ import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.tls.PortTls;
 import io.fluxkeeper.server.zookeeper.HttpCommands;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -85,8 +88,13 @@ final class AdminPort {
      * @param clients this peer's client address
      * @param commands null if the ZooKeeper port is disabled
      */
-    void open(PeerComponents.Host host, FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
-        Map<String, AdminEndpoint> pages = pages(front, clients, commands);
+    void open(
+            PeerComponents.Host host,
+            FrontServices front,
+            HostPort clients,
+            @Nullable HttpCommands commands,
+            PeerRelay relay) {
+        Map<String, AdminEndpoint> pages = pages(front, clients, commands, relay);
         AtomicLong last = new AtomicLong();
         host.meters()
                 .gauge(
@@ -107,7 +115,8 @@ final class AdminPort {
                 front, Schedulers.fromExecutor(loops.onServer(true).next()));
     }
 
-    private Map<String, AdminEndpoint> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
+    private Map<String, AdminEndpoint> pages(
+            FrontServices front, HostPort clients, @Nullable HttpCommands commands, PeerRelay relay) {
         AdminQuery adminQuery = adminQuery(front);
         TlsSettings settings = config.tls();
 
@@ -121,7 +130,7 @@ final class AdminPort {
                 front.tls().dialling(true),
                 tlsRequired,
                 config.access().plain());
-        MemberAddresses members = new MemberAddresses(adminQuery, config.id(), all);
+        MemberAddresses members = new MemberAddresses(adminQuery, config.id(), all, relay);
         pages.put("/ensemble", new EnsemblePage(members, all));
         pages.put("/disks", new DisksPage(members, all));
         pages.put("/settings", new SettingsPage(adminQuery));
@@ -154,11 +163,11 @@ final class AdminPort {
      *
      * @param own this peer's address, with the bound port
      */
-    private List<String> clientAddresses(HostPort own) {
-        List<String> addresses = new ArrayList<>();
+    private SortedMap<PeerId, String> clientAddresses(HostPort own) {
+        SortedMap<PeerId, String> addresses = new TreeMap<>();
         config.ensemble()
                 .forEach((id, address) ->
-                        addresses.add((id.equals(config.id()) ? own : address.forClients()).toString()));
+                        addresses.put(id, (id.equals(config.id()) ? own : address.forClients()).toString()));
         return addresses;
     }
 }

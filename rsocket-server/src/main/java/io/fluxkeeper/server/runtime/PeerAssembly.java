@@ -41,6 +41,7 @@ import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.client.AllowedOrigins;
 import io.fluxkeeper.server.client.ClientListener;
+import io.fluxkeeper.server.client.PeerRelay;
 import io.fluxkeeper.server.config.EnsembleTiming;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.PeerAddress;
@@ -127,6 +128,12 @@ public final class PeerAssembly implements PeerComponents {
     /** The data directory, as used for repairs; set when the replica is opened. */
     private volatile @Nullable RepairDirectory directory;
 
+    /** Reaches the other members; set when the peer port is opened. */
+    private volatile PeerRelay.Members others = PeerRelay.Members.NONE;
+
+    /** Set when the client port is opened. */
+    private volatile @Nullable PeerRelay relay;
+
     private final boolean delaysBootstrap;
 
     public PeerAssembly() {
@@ -173,7 +180,10 @@ public final class PeerAssembly implements PeerComponents {
                 Flags.version(),
                 true,
                 CheckpointBounds.DEFAULT,
-                new PeerAccess(config.access().isRestricted(), isPeerPortExposed(config)));
+                new PeerAccess(
+                        config.access().isRestricted(),
+                        isPeerPortExposed(config),
+                        config.access().strict()));
         watchBudget = new WatchBudget(clientLimits(config).watchBytesMax(), new AtomicLong()::addAndGet);
         Replica replica = new Replica(
                 replicaConfig,
@@ -438,10 +448,12 @@ public final class PeerAssembly implements PeerComponents {
                 host.store(),
                 host.values(),
                 responder,
+                this::answerRelayed,
                 local -> StateMachine.loader(EnsembleSettings.DEFAULT, local),
                 loops,
                 host.meters());
         InetSocketAddress bound = Listening.listen(List.of(new Listening.Port("peers", peerAddress)), links.start());
+        others = links::relay;
         RepairThread repair = new RepairThread(opened, host.repairs(), responder, links::repairSources, host.failure());
         repair.start();
         Mono<Void> close = Mono.fromFuture(repair::stop).then(links.stop()).doFinally(ended -> tls.close());
@@ -463,7 +475,12 @@ public final class PeerAssembly implements PeerComponents {
                 tls,
                 host.requestObservers());
         ClientListener listener = new ClientListener(
-                front, Objects.requireNonNull(watchBudget, "the replica must be opened first"), host.meters(), loops);
+                front,
+                Objects.requireNonNull(watchBudget, "the replica must be opened first"),
+                host.meters(),
+                loops,
+                (peer, request) -> peer.equals(config.id()) ? answerRelayed(request) : others.send(peer, request));
+        relay = listener.relay();
         HostPort webSocket = config.webSocket();
         List<Listening.Port> ports = new ArrayList<>(List.of(new Listening.Port("clients", config.clients())));
         if (webSocket != null) {
@@ -489,7 +506,7 @@ public final class PeerAssembly implements PeerComponents {
         }
         HostPort bound = Listening.at(config.clients().host(), listening.tcpAddress());
         if (admin != null) {
-            admin.open(host, front, bound, commands);
+            admin.open(host, front, bound, commands, listener.relay());
         }
         return new Clients(
                 front.port(),
@@ -498,6 +515,11 @@ public final class PeerAssembly implements PeerComponents {
                 zooKeeper,
                 zooKeeperSecure,
                 close.doFinally(ended -> tls.close()));
+    }
+
+    private Mono<byte[]> answerRelayed(byte[] request) {
+        PeerRelay opened = relay;
+        return opened == null ? Mono.error(new IllegalStateException("it is starting")) : opened.respond(request);
     }
 
     private static String hostOf(ServerConfig config, PeerId peer) {
@@ -528,10 +550,13 @@ public final class PeerAssembly implements PeerComponents {
         DisposableServer server = bound.primary().server();
 
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
-            listener.advertise(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
+            listener.advertise(
+                    config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())),
+                    config.zooKeeperAdvertised().onlyIfListed(),
+                    server);
         } else if (hasMemberList) {
             // A copied data directory still lists the original peers in /zookeeper/config, so remove their entries.
-            listener.advertise(null, server);
+            listener.advertise(null, false, server);
         }
         return new ZooKeeperPort(listener, bound);
     }

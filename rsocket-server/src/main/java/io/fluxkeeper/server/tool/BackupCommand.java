@@ -3,10 +3,12 @@ package io.fluxkeeper.server.tool;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.server.admin.AdminListener;
 import io.fluxkeeper.server.migration.AtomicNewFile;
 import io.fluxkeeper.server.migration.Tool;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -37,7 +39,10 @@ import picocli.CommandLine.Parameters;
 final class BackupCommand extends Tool {
     static final String NAME = "backup";
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file, which must not exist yet.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The backup file, which must not exist yet. Use - for standard output.")
     private Path file = Path.of("");
 
     @Mixin
@@ -55,17 +60,40 @@ final class BackupCommand extends Tool {
     /** Blocks until the backup is written, verified and durable. The file has a temporary name until then. */
     @Override
     public void run(TerminalOutput out) throws IOException, InterruptedException {
+        if (file.toString().equals(STANDARD_STREAM)) {
+            stream(out);
+            return;
+        }
         AtomicNewFile.requireAbsent(file);
         AtomicReference<StateMeta> meta = new AtomicReference<>();
         AtomicNewFile.write(file, unfinished -> {
-            fetch(unfinished);
+            fetch(body -> {
+                try (OutputStream written = Files.newOutputStream(unfinished)) {
+                    body.transferTo(written);
+                }
+            });
             meta.set(new BackupFile(unfinished).check());
         });
         out.println("the state at " + Objects.requireNonNull(meta.get()).applied() + " is in " + file + ", "
                 + Files.size(file) + " bytes");
     }
 
-    private void fetch(Path to) throws IOException {
+    /** Copies the backup to standard output, and verifies it on the way. */
+    private void stream(TerminalOutput out) throws IOException {
+        Path descriptor = Path.of("/proc/self/fd/1");
+        if (Files.isSymbolicLink(descriptor)
+                && Files.readSymbolicLink(descriptor).toString().matches("/dev/(pts/|tty).*")) {
+            throw new UsageException("a backup is binary: redirect standard output, or name a file");
+        }
+        fetch(body -> new BackupReader(new BufferedInputStream(new CopyingInput(body, out), BackupFile.BUFFER_BYTES))
+                .read(chunk -> {}));
+    }
+
+    private interface BodyReader {
+        void read(InputStream body) throws IOException;
+    }
+
+    private void fetch(BodyReader reader) throws IOException {
         HttpURLConnection connection = admin.request("/backup");
         try {
             admin.connect(connection);
@@ -79,9 +107,8 @@ final class BackupCommand extends Tool {
                                 ? " requires TLS; pass --ca FILE, or --tls for Java's default trust store"
                                 : " rejected the request: " + why));
             }
-            try (InputStream body = connection.getInputStream();
-                    OutputStream written = Files.newOutputStream(to)) {
-                body.transferTo(written);
+            try (InputStream body = connection.getInputStream()) {
+                reader.read(body);
             }
         } catch (SocketException | SocketTimeoutException | UnknownHostException unreachable) {
             throw new NotReachedException(

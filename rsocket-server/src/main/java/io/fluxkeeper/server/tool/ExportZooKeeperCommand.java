@@ -45,6 +45,7 @@ final class ExportZooKeeperCommand extends Tool {
 
     @Override
     public void run(TerminalOutput console) throws IOException, InterruptedException {
+        requireNamed(out);
         if (!dryRun) {
             ZooKeeperExport.requireUnused(out);
         }

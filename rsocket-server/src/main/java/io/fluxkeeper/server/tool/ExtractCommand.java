@@ -81,15 +81,13 @@ final class ExtractCommand extends Tool {
     private void print(Map<ZnodePath, Znode> znodes, BackupBlobs values, TerminalOutput out) throws IOException {
         for (Map.Entry<ZnodePath, Znode> each : znodes.entrySet()) {
             byte[] data = values.dataOf(each.getKey(), each.getValue());
-            out.writeVerbatim((line(each.getKey(), data, each.getValue().acl()) + "\n").getBytes(UTF_8));
+            out.writeVerbatim((line(each.getKey(), data, each.getValue()) + "\n").getBytes(UTF_8));
             found = true;
         }
-        if (out.checkError()) {
-            throw new IOException("the output is incomplete: the disk is full, or the pipe was closed");
-        }
+        Tools.requireWritten(out);
     }
 
-    private static ObjectNode line(ZnodePath path, byte @Nullable [] data, @Nullable List<Acl> acl) {
+    private static ObjectNode line(ZnodePath path, byte @Nullable [] data, Znode znode) {
         ObjectNode line = JSON.createObjectNode().put("path", path.value());
         if (data == null) {
             line.putNull("data");
@@ -98,6 +96,10 @@ final class ExtractCommand extends Tool {
         } else {
             line.put("dataBase64", data);
         }
+        if (znode.creates() > znode.numChildren()) {
+            line.put("sequence", znode.creates());
+        }
+        List<Acl> acl = znode.acl();
         return acl == null ? line : line.put("acl", AclFormat.format(acl));
     }
 

@@ -44,6 +44,13 @@ public final class Tools {
         return ALL.containsKey(name);
     }
 
+    /** Fails if any output was lost. A print stream would hide that. */
+    static void requireWritten(TerminalOutput out) throws IOException {
+        if (out.checkError()) {
+            throw new IOException("the output is incomplete: the disk is full, or the pipe was closed");
+        }
+    }
+
     static String describe(Exception failure) {
         return failure instanceof FileSystemException named
                 ? named.getFile() + ": " + FileErrors.reason(named)
@@ -76,7 +83,9 @@ public final class Tools {
             } else if (commandLine.isVersionHelpRequested()) {
                 commandLine.printVersionHelp(out);
             } else {
-                tool.run(new TerminalOutput(out));
+                TerminalOutput output = new TerminalOutput(out);
+                tool.run(output);
+                requireWritten(output);
             }
         } catch (ParameterException | Tool.UsageException wrong) {
             throw new FailedException(wrong.getMessage() + " (--help lists all options)", Main.WRONG_CONFIGURATION);

@@ -25,6 +25,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
@@ -38,6 +40,7 @@ final class ConfigZnode implements Disposable {
     /** The znode's ACL: read-only for everyone. */
     static final List<Acl> ACL = List.of(new Acl(Acl.READ, Identity.ANYONE));
 
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigZnode.class);
     private static final ZnodePath ZNODE = new ZnodePath(PATH);
     private static final String VERSION = "version=";
     private static final Pattern SERVER = Pattern.compile("^server\\.(\\d{1,3})=", Pattern.MULTILINE);
@@ -55,7 +58,9 @@ final class ConfigZnode implements Disposable {
     private final EventLoop loop;
     private final PeerId peer;
     private final @Nullable HostPort address;
+    private final boolean onlyIfListed;
     private final long number;
+    private boolean warned;
 
     /**
      * The number of registration attempts so far. The value is negated after a success, so that late replies and retry
@@ -77,8 +82,10 @@ final class ConfigZnode implements Disposable {
      * Creates the task that keeps one peer's entry in {@code /zookeeper/config} up to date.
      *
      * @param address the address to advertise, or null to leave this peer unlisted
+     * @param onlyIfListed whether to advertise only if the znode already lists a server
      */
-    ConfigZnode(FrontServices front, EventLoop loop, PeerId peer, @Nullable HostPort address) {
+    ConfigZnode(FrontServices front, EventLoop loop, PeerId peer, @Nullable HostPort address, boolean onlyIfListed) {
+        this.onlyIfListed = onlyIfListed;
         this.front = front;
         this.loop = loop;
         this.peer = peer;
@@ -140,7 +147,7 @@ final class ConfigZnode implements Disposable {
             submit(new ClientRequest.GetData(ZNODE, ReadStamp.NONE), thisTry);
         } else if (reply instanceof ServerReply.Data data) {
             String before = text(data.data());
-            String after = with(without(before, members), peer, address, observer);
+            String after = with(without(before, members), peer, addressToList(before), observer);
             if (after.equals(before)) {
                 onRegistered();
             } else {
@@ -150,6 +157,21 @@ final class ConfigZnode implements Disposable {
         } else if (reply instanceof ServerReply.DataSet) {
             onRegistered();
         } // After any other reply, the timer starts a new attempt.
+    }
+
+    private @Nullable HostPort addressToList(String listed) {
+        if (onlyIfListed && !SERVER.matcher(listed).find()) {
+            return null;
+        }
+        if (onlyIfListed && !warned) {
+            warned = true;
+            LOG.warn(
+                    "This ensemble advertises its addresses in {}. Older Curator versions, such as 5.2 and 5.5, adopt them"
+                            + " and lose their chroot, which can give a lock two holders. Set zookeeper.advertised to off on every"
+                            + " peer, or to auto if your clients rely on the list",
+                    PATH);
+        }
+        return address;
     }
 
     private void onRegistered() {

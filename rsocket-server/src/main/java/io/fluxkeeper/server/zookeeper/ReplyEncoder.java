@@ -291,7 +291,9 @@ final class ReplyEncoder {
             case NOT_EMPTY -> -111;
             case SESSION_EXPIRED -> -112;
             case INVALID_ACL -> -114;
-            case QUOTA_EXCEEDED, TOO_MANY_EPHEMERALS, TREE_FULL, LIMIT_REACHED, REPLY_TOO_LARGE -> -125;
+            case QUOTA_EXCEEDED -> -125;
+            // Clients before 3.7 do not know QuotaExceeded, and throw a NullPointerException for an unknown code.
+            case TOO_MANY_EPHEMERALS, TREE_FULL, LIMIT_REACHED, REPLY_TOO_LARGE -> -8;
             case UNIMPLEMENTED -> -6;
             case MALFORMED -> -5;
             case BAD_ARGUMENTS, TOO_LARGE -> -8;

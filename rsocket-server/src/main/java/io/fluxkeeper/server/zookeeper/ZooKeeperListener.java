@@ -78,10 +78,10 @@ public final class ZooKeeperListener {
      *
      * @param address the address for ZooKeeper clients, or null to remove this peer's entry
      */
-    public void advertise(@Nullable HostPort address, DisposableServer server) {
+    public void advertise(@Nullable HostPort address, boolean onlyIfListed, DisposableServer server) {
         EventLoop loop = loops.onServer(true).next();
         ConfigZnode config =
-                new ConfigZnode(services.front(), loop, services.settings().peer(), address);
+                new ConfigZnode(services.front(), loop, services.settings().peer(), address, onlyIfListed);
         server.onDispose(config);
         loop.execute(config::register);
     }

@@ -38,6 +38,7 @@ final class ZooKeeperStats {
         }
         ServerReply.Overview.QuorumStats quorum = overview.quorum();
         if (!services.settings().standalone()) {
+            figures.put("peer_state", activity(mode) + " - broadcast");
             figures.put("quorum_size", quorum.voters());
         }
         if (mode.equals("leader")) {
@@ -67,6 +68,14 @@ final class ZooKeeperStats {
         return "LEADING".equals(overview.status().role())
                 ? "leader"
                 : overview.quorum().observer() ? "observer" : "follower";
+    }
+
+    private static String activity(String mode) {
+        return switch (mode) {
+            case "leader" -> "leading";
+            case "observer" -> "observing";
+            default -> "following";
+        };
     }
 
     /** The number of pending requests. */

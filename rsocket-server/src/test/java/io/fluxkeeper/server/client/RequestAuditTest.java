@@ -25,6 +25,7 @@ class RequestAuditTest {
                         Routes.CONSUME,
                         Routes.AUTHENTICATE,
                         Routes.SETTINGS_CHANGE,
+                        Routes.PEER_RELAY,
                         Routes.ENSEMBLE_HAND_OVER);
     }
 

@@ -898,6 +898,51 @@ public sealed interface ClientRequest {
      */
     record HandOver(@Nullable PeerId to) implements PeerRequest {}
 
+    /**
+     * {@code peer.relay}: has another member answer an administrative request, for clients that reach only this peer.
+     *
+     * @param route {@code ensemble.status}, {@code peer.measure}, {@code peer.clients} or {@code ensemble.handover}
+     * @param after as in {@link ListClients}
+     * @param to as in {@link HandOver}
+     */
+    record Relay(
+            PeerId peer,
+            String route,
+            @Nullable Long after,
+            @Nullable PeerId to) implements PeerRequest {
+        public Relay {
+            require(peer, "peer");
+            require(route, "route");
+            ClientRequest relayed = request(route, after, to);
+            if (after != null && !(relayed instanceof ListClients) || to != null && !(relayed instanceof HandOver)) {
+                throw new IllegalArgumentException(
+                        "field 'after' requires the route peer.clients, and field 'to' requires ensemble.handover");
+            }
+        }
+
+        /** The request that the other member answers. */
+        public ClientRequest relayed() {
+            return request(route, after, to);
+        }
+
+        private static ClientRequest request(String route, @Nullable Long after, @Nullable PeerId to) {
+            return switch (route) {
+                case "ensemble.status" -> new EnsembleStatus();
+                case "peer.measure" -> new MeasurePeer();
+                case "peer.clients" -> new ListClients(after, null);
+                case "ensemble.handover" -> new HandOver(to);
+                default ->
+                    throw new IllegalArgumentException(
+                            "field 'route' must be ensemble.status, peer.measure, peer.clients or ensemble.handover");
+            };
+        }
+
+        @Override
+        public boolean needsNoOperator() {
+            return !(relayed() instanceof PeerRequest request) || request.needsNoOperator();
+        }
+    }
+
     private static void requireSession(List<Operation> operations, @Nullable WriteStamp stamp) {
         RecipeArguments.checkTransaction(operations, stamp);
         for (Operation operation : operations) {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = RecipeOperation.Finish.class, name = "finish"),
     @JsonSubTypes.Type(value = RecipeOperation.Leave.class, name = "leave"),
     @JsonSubTypes.Type(value = RecipeOperation.Add.class, name = "add"),
+    @JsonSubTypes.Type(value = RecipeOperation.Sequence.class, name = "sequence"),
     @JsonSubTypes.Type(value = RecipeOperation.Put.class, name = "put")
 })
 public sealed interface Operation

@@ -42,7 +42,11 @@ public sealed interface RecipeOperation extends Operation {
 
     /** Whether the operation creates or deletes ephemeral znodes of the writer. */
     default boolean needsSession() {
-        return !(this instanceof Held || this instanceof Enqueue || this instanceof Add || this instanceof Put);
+        return !(this instanceof Held
+                || this instanceof Enqueue
+                || this instanceof Add
+                || this instanceof Put
+                || this instanceof Sequence);
     }
 
     @Override
@@ -321,6 +325,25 @@ public sealed interface RecipeOperation extends Operation {
         @Override
         public int permission() {
             return Acl.WRITE;
+        }
+    }
+
+    /** Raises the number that the znode's next sequential child gets, for example after its children were copied. Never lowers it. This needs ADMIN, because a counter that overflows breaks the order of locks and queues. */
+    record Sequence(ZnodePath path, Integer next) implements RecipeOperation {
+        public Sequence {
+            require(path, "path");
+            require(next, "next");
+            requireRange(next, 0, Integer.MAX_VALUE, "next");
+        }
+
+        @Override
+        public Sequence at(ZnodePath other) {
+            return new Sequence(other, next);
+        }
+
+        @Override
+        public int permission() {
+            return Acl.ADMIN;
         }
     }
 }

@@ -29,6 +29,7 @@ final class RecipeOperationCodec {
     private static final int LEAVE = 16;
     private static final int ADD = 17;
     private static final int PUT = 18;
+    private static final int SEQUENCE = 19;
 
     // A value is encoded as its index in these lists.
     private static final List<LockKind> KINDS = List.of(LockKind.EXCLUSIVE, LockKind.SHARED, LockKind.PERMIT);
@@ -64,6 +65,8 @@ final class RecipeOperationCodec {
             }
         } else if (operation instanceof RecipeOperation.Put put) {
             head(out, PUT, put).writeBytes(put.data());
+        } else if (operation instanceof RecipeOperation.Sequence sequence) {
+            head(out, SEQUENCE, sequence).writeInt(sequence.next());
         } else {
             head(out, ADD, operation).writeLong(((Add) operation).amount());
         }
@@ -98,6 +101,7 @@ final class RecipeOperationCodec {
                         in.readNullableString());
             case LEAVE -> new Leave(readPath(in), token(in), claims(in));
             case PUT -> new RecipeOperation.Put(readPath(in), in.readNullableBytes());
+            case SEQUENCE -> new RecipeOperation.Sequence(readPath(in), in.readInt());
             case ADD -> new Add(readPath(in), in.readLong());
             default -> throw new UnknownFormatException("operation kind " + kind + " is unknown");
         };

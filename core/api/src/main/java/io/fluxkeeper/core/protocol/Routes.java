@@ -108,6 +108,8 @@ public final class Routes {
             response("peer.measure", ClientRequest.MeasurePeer.class, ServerReply.Measured.class);
     public static final Route<ClientRequest.HandOver, ServerReply.HandedOver> ENSEMBLE_HAND_OVER =
             response("ensemble.handover", ClientRequest.HandOver.class, ServerReply.HandedOver.class);
+    public static final Route<ClientRequest.Relay, ServerReply.Relayed> PEER_RELAY =
+            response("peer.relay", ClientRequest.Relay.class, ServerReply.Relayed.class);
 
     public static final List<Route<?, ?>> ALL = List.of(
             SESSION_OPEN,
@@ -142,7 +144,8 @@ public final class Routes {
             SETTINGS_CHANGE,
             PEER_CLIENTS,
             PEER_MEASURE,
-            ENSEMBLE_HAND_OVER);
+            ENSEMBLE_HAND_OVER,
+            PEER_RELAY);
 
     private static final Map<String, Route<?, ?>> BY_NAME =
             ALL.stream().collect(Collectors.toUnmodifiableMap(Route::name, Function.identity()));

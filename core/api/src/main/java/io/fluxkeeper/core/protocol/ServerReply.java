@@ -484,6 +484,25 @@ public sealed interface ServerReply {
     record HandedOver(Zxid zxid) implements ServerReply, Brief {}
 
     /**
+     * Another member's answer. At most one of the optional fields is set, and none after a leader transfer.
+     *
+     * @param zxid the last transaction that the relaying peer has applied
+     * @param failure why the member did not answer
+     */
+    record Relayed(
+            Zxid zxid,
+            @Nullable Status status,
+            @Nullable Measured measured,
+            @Nullable Clients clients,
+            @Nullable String failure)
+            implements ServerReply, Brief {
+        /** Creates a reply that carries no answer. */
+        public static Relayed empty(Zxid zxid, @Nullable String failure) {
+            return new Relayed(zxid, null, null, null, failure);
+        }
+    }
+
+    /**
      * The request was rejected.
      *
      * @param zxid the transaction, if the request was rejected during execution; otherwise the last applied transaction

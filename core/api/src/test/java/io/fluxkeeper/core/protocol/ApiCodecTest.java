@@ -149,6 +149,7 @@ class ApiCodecTest {
                                 new RecipeOperation.Finish(
                                         PATH, "e", ZXID, RecipeOperation.Disposition.FAIL, 0L, 0L, "why"),
                                 new RecipeOperation.Leave(PATH, ZXID, List.of(new ClaimId("e", ZXID))),
+                                new RecipeOperation.Sequence(PATH, 7),
                                 new RecipeOperation.Add(PATH, Long.MIN_VALUE),
                                 new RecipeOperation.Put(PATH, DATA),
                                 new RecipeOperation.Put(PATH, null)),
@@ -167,6 +168,7 @@ class ApiCodecTest {
                 new ClientRequest.ListClients(Long.MAX_VALUE, 7),
                 new ClientRequest.MeasurePeer(),
                 new ClientRequest.HandOver(null),
+                new ClientRequest.Relay(new PeerId(2), "peer.clients", 5L, null),
                 new ClientRequest.HandOver(new PeerId(3)));
     }
 
@@ -262,6 +264,7 @@ class ApiCodecTest {
                         true),
                 new ServerReply.Measured(ZXID, new PeerId(1), 256, 1_000, Long.MAX_VALUE, 1L << 40),
                 new ServerReply.HandedOver(ZXID),
+                ServerReply.Relayed.empty(ZXID, "silent"),
                 ServerReply.Refused.of(ZXID, ErrorCode.TOO_BUSY, "later"),
                 new ServerReply.Refused(ZXID, ErrorCode.BAD_VERSION, "/a", "no", 3, 1L, Long.MAX_VALUE, null),
                 new ServerReply.Refused(

@@ -71,6 +71,7 @@ class CompactCodecTest {
                         Routes.ENSEMBLE_STATUS,
                         Routes.ENSEMBLE_MEMBERS,
                         Routes.ENSEMBLE_HAND_OVER,
+                        Routes.PEER_RELAY,
                         Routes.SETTINGS_LIST,
                         Routes.SETTINGS_CHANGE,
                         Routes.PEER_CLIENTS,
@@ -238,6 +239,7 @@ class CompactCodecTest {
                 new RecipeOperation.Leave(A, ZXID, List.of(new ClaimId("b", new Zxid(10)))),
                 "10",
                 "0000000000000009 00000001 00000001 62 000000000000000a");
+        assertOperation(new RecipeOperation.Sequence(A, 7), "13", "00000007");
         assertOperation(new RecipeOperation.Add(A, -2L), "11", "fffffffffffffffe");
         assertOperation(new RecipeOperation.Put(A, new byte[] {7}), "12", "00000001 07");
         assertForm(

@@ -5,7 +5,8 @@ package io.fluxkeeper.core.replica.contract;
  *
  * @param restricted whether the configuration names operators or requires authentication
  * @param peerPortExposed whether other machines can reach the peer port without a certificate
+ * @param strict whether ZooKeeper clients are denied the list of clients, and events and counts from below unreadable znodes
  */
-public record PeerAccess(boolean restricted, boolean peerPortExposed) {
-    public static final PeerAccess DEFAULT = new PeerAccess(false, false);
+public record PeerAccess(boolean restricted, boolean peerPortExposed, boolean strict) {
+    public static final PeerAccess DEFAULT = new PeerAccess(false, false, true);
 }

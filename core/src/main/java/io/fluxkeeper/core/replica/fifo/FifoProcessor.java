@@ -126,6 +126,11 @@ public final class FifoProcessor
         }
 
         @Override
+        public boolean hidesDescendants() {
+            return context.config.access().strict();
+        }
+
+        @Override
         public void wouldHide(long connection, String path) {
             context.aclDryRun.reportExposed(path, identitiesOf(connection));
         }

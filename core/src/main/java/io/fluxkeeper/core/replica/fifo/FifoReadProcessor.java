@@ -92,11 +92,16 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
             // counting descendants requires the same permission as an Exists read
             ZnodePath path = new ZnodePath(request.path());
             return execute(
-                    (client, read) -> ZooKeeperQueries.answer(context.state, client, request),
+                    (client, read) -> ZooKeeperQueries.answer(
+                            context.state,
+                            client,
+                            request,
+                            context.config.access().strict()),
                     queue,
                     new ClientRequest.Exists(path, ReadStamp.NONE));
         }
-        return ZooKeeperQueries.answer(context.state, queue, request);
+        return ZooKeeperQueries.answer(
+                context.state, queue, request, context.config.access().strict());
     }
 
     @Override

@@ -60,9 +60,10 @@ public final class ZooKeeperQueries {
         return Math.max(snapshot.heapBytes(), ResponseBudget.CONNECTION_BYTES_MAX);
     }
 
-    public static ServerReply answer(StateMachine state, FifoQueue queue, FifoRequest.LookUp lookUp) {
+    /** @param strict whether a count omits what lies below unreadable znodes */
+    public static ServerReply answer(StateMachine state, FifoQueue queue, FifoRequest.LookUp lookUp, boolean strict) {
         return switch (lookUp.subject()) {
-            case DESCENDANTS -> descendants(state, lookUp.path(), queue.identities);
+            case DESCENDANTS -> descendants(state, lookUp.path(), queue.identities, strict);
             case EPHEMERALS -> ephemerals(state, queue.session(), lookUp.path());
         };
     }
@@ -71,7 +72,7 @@ public final class ZooKeeperQueries {
      * Counts the descendants that the client could list. For the root, counts all znodes, since the peer's status shows
      * that total to every client anyway.
      */
-    private static ServerReply descendants(StateMachine state, String path, List<Identity> identities) {
+    private static ServerReply descendants(StateMachine state, String path, List<Identity> identities, boolean strict) {
         boolean isUserPath = Users.isWithin(path);
         if (!isUserPath && state.tree().get(path) == null) {
             return noNode(state, path);
@@ -83,12 +84,14 @@ public final class ZooKeeperQueries {
         if (state.tree().get(path) == null) {
             return noNode(state, path);
         }
-        int count = state.tree().descendants(path, COUNTED_MAX, znode -> state.mayRead(znode, identities));
+        List<Identity> reader = EffectiveIdentities.of(identities, state.tree());
+        boolean enforced = strict && state.enforcesAcls();
+        int count = state.tree()
+                .descendants(path, COUNTED_MAX, znode -> AccessRules.allow(znode.acl(), Acl.READ, reader, enforced));
         if (count <= COUNTED_MAX || path.equals(ZnodePath.ROOT.value())) {
             return new ServerReply.Counted(state.applied(), count);
         }
-        List<Identity> reader = EffectiveIdentities.of(identities, state.tree());
-        boolean enforced = state.enforcesAcls();
+
         SubtreeSnapshot<Integer> parts =
                 state.tree().snapshotDescendants(path, acl -> AccessRules.allow(acl, Acl.READ, reader, enforced));
         return new ServerReply.StreamedCount(state.applied(), parts.results(), chargeFor(parts), parts.retainedBytes());

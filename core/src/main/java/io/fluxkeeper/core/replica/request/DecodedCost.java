@@ -50,6 +50,10 @@ public final class DecodedCost {
         return CLIENT_PAGE_BYTES;
     }
 
+    static int ofRelay(ClientRequest.Relay request, int identityBytes) {
+        return request.relayed() instanceof ClientRequest.ListClients ? CLIENT_PAGE_BYTES : 0;
+    }
+
     private static int ofOperations(List<Operation> operations, int identityBytes) {
         int bytes = operations.size() * ENTRY_BYTES;
         for (Operation operation : operations) {

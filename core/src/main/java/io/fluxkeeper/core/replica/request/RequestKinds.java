@@ -23,6 +23,7 @@ public final class RequestKinds {
             audited(Routes.AUTHENTICATE, DecodedCost::none),
             audited(Routes.SETTINGS_CHANGE, DecodedCost::none),
             audited(Routes.ENSEMBLE_HAND_OVER, DecodedCost::none),
+            audited(Routes.PEER_RELAY, DecodedCost::ofRelay),
             read(Routes.ZNODE_GET, DecodedCost::none, ReplyEstimate::ofGetData, ReadSource::current),
             read(Routes.ZNODE_EXISTS, DecodedCost::none, ReplyEstimate::never, ReadSource::current),
             read(Routes.ZNODE_CHILDREN, DecodedCost::none, ReplyEstimate::ofChildren, ReadSource::children),

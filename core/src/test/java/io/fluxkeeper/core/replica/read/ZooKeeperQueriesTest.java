@@ -70,7 +70,8 @@ class ZooKeeperQueriesTest {
         return ZooKeeperQueries.answer(
                 harness.state,
                 new FifoQueue(1, (place, reply) -> {}),
-                new FifoRequest.LookUp(FifoRequest.Subject.DESCENDANTS, path));
+                new FifoRequest.LookUp(FifoRequest.Subject.DESCENDANTS, path),
+                true);
     }
 
     private void create(String path, @Nullable List<Acl> acl) {

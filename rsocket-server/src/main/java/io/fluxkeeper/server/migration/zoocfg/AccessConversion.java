@@ -19,6 +19,11 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
         List<String> required = requiredSchemes();
         sasl(required.contains("sasl"));
         operators(required);
+        target.set(ConfigKey.ZOOKEEPER_STRICT_ACCESS, false);
+        target.note(
+                "zookeeper.strictAccess",
+                "as in ZooKeeper, recursive watches reach below unreadable znodes, and anyone may run the enabled"
+                        + " four-letter words; remove the key for Fluxkeeper's stricter rules");
         if (source.flag("audit.enable")) {
             target.set(ConfigKey.AUDIT, "on");
         }

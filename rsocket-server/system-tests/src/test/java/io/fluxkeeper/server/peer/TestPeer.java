@@ -107,6 +107,7 @@ final class TestPeer implements AutoCloseable {
                 stores,
                 new NoValues(),
                 request -> Mono.empty(),
+                request -> Mono.empty(),
                 local -> new TestLoader(),
                 loops,
                 new PeerMeters(registry, id));
