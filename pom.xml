@@ -39,6 +39,7 @@
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
+    <jna.version>5.19.1</jna.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
 
@@ -326,6 +327,11 @@
         <groupId>org.jline</groupId>
         <artifactId>jline-reader</artifactId>
         <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

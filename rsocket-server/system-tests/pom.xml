@@ -118,6 +118,75 @@
 
   <build>
     <plugins>
+      <!-- The clients that deployed programs bundle, for OlderClientsIT. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>older-clients</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>pre-integration-test</phase>
+            <configuration>
+              <outputDirectory>${project.build.directory}/older-clients</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-client</artifactId>
+                  <version>5.2.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-framework</artifactId>
+                  <version>5.2.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-recipes</artifactId>
+                  <version>5.2.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-client</artifactId>
+                  <version>5.5.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-framework</artifactId>
+                  <version>5.5.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.curator</groupId>
+                  <artifactId>curator-recipes</artifactId>
+                  <version>5.5.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper</artifactId>
+                  <version>3.6.3</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper-jute</artifactId>
+                  <version>3.6.3</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper</artifactId>
+                  <version>3.7.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper-jute</artifactId>
+                  <version>3.7.1</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

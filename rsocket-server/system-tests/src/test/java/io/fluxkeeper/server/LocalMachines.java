@@ -88,6 +88,7 @@ final class LocalMachines implements AutoCloseable {
                 .set(ConfigKey.ENSEMBLE, flag(machines))
                 .set(ConfigKey.ADMIN, "127.0.0.1:0")
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")
+                .set(ConfigKey.ZOOKEEPER_ADVERTISED, "auto")
                 .set(key, value);
         running.put(
                 machine,

@@ -4,6 +4,7 @@ import io.fluxkeeper.client.options.Durations;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.link.process.SystemText;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -12,7 +13,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses and validates command-line arguments before any request is sent. */
 final class Arguments {
-    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
+
     private static final Pattern WINDOWS_PATH = Pattern.compile("[A-Za-z]:[/\\\\]");
 
     private Arguments() {}
@@ -60,11 +61,7 @@ final class Arguments {
         }
 
         static String readable(String text) {
-            if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-                throw new TypeConversionException("the argument has bytes that are invalid in this locale ("
-                        + System.getProperty("sun.jnu.encoding") + "); set LC_ALL=C.UTF-8");
-            }
-            return text;
+            return parsed(text, typed -> SystemText.requireIntact(typed, "the argument"));
         }
     }
 
@@ -176,6 +173,16 @@ final class Arguments {
                 // The exception below reports the invalid number.
             }
             throw new TypeConversionException("a count must be 1 or more, not '" + text + "'");
+        }
+    }
+
+    static final class ExitCodeConverter implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            if (!text.matches("\\d{1,3}") || Integer.parseInt(text) > 255) {
+                throw new TypeConversionException("an exit code must be 0 to 255, not '" + text + "'");
+            }
+            return Integer.valueOf(text);
         }
     }
 }

@@ -61,7 +61,7 @@ final class BlockingClient implements AutoCloseable {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Supplier<FluxkeeperClientBuilder> allPeersBuilder;
-    private final Mono<FluxkeeperClient> lasting;
+
     private final Mono<FluxkeeperClient> withoutSession;
     private final Function<List<String>, Mono<List<PeerStatus>>> statusesAt;
     private final Supplier<FluxkeeperClientBuilder> single;
@@ -128,15 +128,11 @@ final class BlockingClient implements AutoCloseable {
             return one.withoutSession();
         };
         FluxkeeperClientBuilder builder = allPeersBuilder.get();
-        FluxkeeperClientBuilder lastingBuilder = FluxkeeperClient.builder()
-                .addresses(addresses)
-                .requestTimeout(timeout)
-                .lasting();
+
         this.root = builder.root();
-        tls.accept(lastingBuilder);
-        credentials.forEach(lastingBuilder::authenticate);
+
         this.withSession = builder.connect();
-        this.lasting = Mono.defer(lastingBuilder::connect); // deferred: few commands need it, and TLS setup reads files
+
         this.withoutSession = builder.withoutSession().connect();
         this.statuses = builder.statusOfAllPeers(timeout).collectList();
         this.statusesAt = peerAddresses -> {
@@ -188,8 +184,9 @@ final class BlockingClient implements AutoCloseable {
     }
 
     /** Returns a client for long-running commands. It opens a new session whenever its session expires. */
-    FluxkeeperClient forLongRunningCommand() throws InterruptedException {
-        return connect(lasting);
+    FluxkeeperClient forLongRunningCommand(@Nullable Duration sessionTimeout) throws InterruptedException {
+        FluxkeeperClientBuilder builder = allPeersBuilder.get().lasting();
+        return connect((sessionTimeout == null ? builder : builder.sessionTimeout(sessionTimeout)).connect());
     }
 
     /** The status of every address, reachable or not. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.link.process.SystemText;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -70,6 +71,11 @@ public final class Cli {
         commandLine.setParameterExceptionHandler(
                 (wrong, typed) -> usageError(wrong.getCommandLine(), UsageErrors.describe(wrong, typed), console));
         commandLine.setExecutionStrategy(parsed -> {
+            try {
+                parsed.expandedArgs().forEach(argument -> SystemText.requireIntact(argument, "an argument"));
+            } catch (IllegalArgumentException altered) {
+                return usageError(commandLine, String.valueOf(altered.getMessage()), console);
+            }
             ProgramArguments.warning(parsed).ifPresent(console::printError);
             String mistaken = UsageErrors.hostAfterHelpError(parsed);
             return mistaken == null

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "clients",
@@ -23,10 +24,14 @@ final class ClientsCommand extends ServiceCommand {
     private static final List<String> HEADER =
             List.of("PEER", "ADDRESS", "PROTOCOL", "SINCE", "SESSION", "REQUESTS", "WATCHES", "IDENTITIES");
 
+    @Option(names = "--all", description = MemberQueries.ALL)
+    private boolean all;
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        List<PeerResponse<List<ConnectedClient>>> peers =
-                service.queryEach(client -> client.admin().peer().clients().collectList());
+        List<PeerResponse<List<ConnectedClient>>> peers = all
+                ? MemberQueries.askAll(service, peer -> peer.clients().collectList())
+                : service.queryEach(client -> client.admin().peer().clients().collectList());
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         for (PeerResponse<List<ConnectedClient>> peer : peers) {
             for (ConnectedClient client : peer.value() == null ? List.<ConnectedClient>of() : peer.value()) {

@@ -4,7 +4,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +139,8 @@ final class CopyCommand extends ServiceCommand {
         }
         requireAllReadable(source);
         SubtreeCopy.Plan plan = new SubtreeCopy.Plan(from, to, recursive ? null : 0, replace, acls);
-        SubtreeCopy copy = new SubtreeCopy(plan, source, service, target, other);
+        SequenceCounters counters = new SequenceCounters(target, environment().console());
+        SubtreeCopy copy = new SubtreeCopy(plan, source, service, target, other, counters);
         if (overlap != null && copy.isSameEnsemble()) {
             throw usageError("source and destination are in the same ensemble, and " + overlap);
         }
@@ -156,7 +156,7 @@ final class CopyCommand extends ServiceCommand {
             }
         }
         print(copy, snapshotZxid);
-        return Cli.OK;
+        return counters.hasFailed() ? Cli.REFUSED : Cli.OK;
     }
 
     /**
@@ -173,18 +173,9 @@ final class CopyCommand extends ServiceCommand {
     /** Fails if any source znode is unreadable, because the copy would silently omit it. */
     private void requireAllReadable(FluxkeeperClient source) throws InterruptedException {
         if (recursive) {
-            new SubtreeWalker(source, new SubtreeWalker.Visitor() {
-                        @Override
-                        public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat) {
-                            if (stat == null && !ReservedZnodes.contain(source.root(), znode)) {
-                                throw SubtreeCopy.unreadable(znode);
-                            }
-                        }
-
-                        @Override
-                        public void onBranchEnd(SubtreeWalker.Branch branch) {}
-                    })
-                    .run(from);
+            SubtreeWalker.forEachUnreadable(source, from, znode -> {
+                throw SubtreeCopy.unreadable(znode);
+            });
         }
     }
 

@@ -175,6 +175,7 @@ final class CreateCommand extends ServiceCommand {
         console.out().flush();
         Disposable notice = console.delayedNotice("keeping the ephemeral znode until this command is interrupted")
                 .subscribe();
+        reportOutages(client);
         SessionState last;
         try {
             last = service.awaitEnd(client.sessionStates().last());

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.EnsembleMembers;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.PeerOperations;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Member;
@@ -140,14 +141,19 @@ final class EnsembleCommand extends ServiceCommand {
     /** Returns the current role of each member, indexed by client address. */
     private static Map<String, String> roles(BlockingClient service, ServerReply.Members present)
             throws InterruptedException {
-        List<String> clientAddresses = new ArrayList<>();
-        present.members().forEach(member -> {
-            String memberAddress = clientAddress(member);
-            if (memberAddress != null) {
-                clientAddresses.add(memberAddress);
-            }
-        });
         Map<String, String> roles = new HashMap<>();
+        for (BlockingClient.PeerResponse<ServerReply.Status> peer :
+                MemberQueries.ask(service, present, PeerOperations::status)) {
+            if (peer.value() != null) {
+                roles.put(peer.address(), describe(peer.value()));
+            }
+        }
+        // A member that runs an older release, or is not linked with the connected peer, is asked directly.
+        List<String> clientAddresses = present.members().stream()
+                .map(MemberQueries::clientAddress)
+                .filter(Objects::nonNull)
+                .filter(address -> !roles.containsKey(address))
+                .toList();
         if (!clientAddresses.isEmpty()) {
             for (PeerStatus peer : service.statusOf(clientAddresses)) {
                 ServerReply.Status status = peer.status();
@@ -155,15 +161,6 @@ final class EnsembleCommand extends ServiceCommand {
             }
         }
         return roles;
-    }
-
-    private static @Nullable String clientAddress(Member member) {
-        String address = member.address();
-        if (address == null) {
-            return null;
-        }
-        int last = address.lastIndexOf(':');
-        return address.substring(0, address.lastIndexOf(':', last - 1)) + address.substring(last);
     }
 
     private static String describe(ServerReply.Status status) {
@@ -184,7 +181,7 @@ final class EnsembleCommand extends ServiceCommand {
                     address == null ? NONE : address,
                     member.wanted(),
                     member.votes() ? "yes" : "no",
-                    roles.getOrDefault(String.valueOf(clientAddress(member)), NONE)));
+                    roles.getOrDefault(String.valueOf(MemberQueries.clientAddress(member)), NONE)));
         }
         return rows;
     }
@@ -195,6 +192,6 @@ final class EnsembleCommand extends ServiceCommand {
                 .put("address", member.address())
                 .put("wanted", member.wanted())
                 .put("votes", member.votes())
-                .put("now", roles.get(String.valueOf(clientAddress(member))));
+                .put("now", roles.get(String.valueOf(MemberQueries.clientAddress(member))));
     }
 }

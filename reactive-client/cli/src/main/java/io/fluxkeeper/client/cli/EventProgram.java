@@ -1,6 +1,8 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.cli.job.Job;
+import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.Stat;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,18 +35,25 @@ final class EventProgram {
     /**
      * Runs the program and waits for it to exit.
      *
+     * @param position where a later watch can resume; null if it cannot
      * @return whether it succeeded; a failure has already been reported to the user
      */
-    boolean run(TreeEvent event) throws InterruptedException {
+    boolean run(TreeEvent event, @Nullable ChangePosition position) throws InterruptedException {
+        if (withData && event instanceof TreeEvent.OfZnode znode && OutputFormat.lacksData(znode)) {
+            console.printError(
+                    command.get(0) + " was not run, because no reachable peer has the data of " + znode.path());
+            return false;
+        }
         ProcessBuilder program = new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
-        describe(event, program.environment());
-        Process process;
+        describe(event, position, program.environment());
+        Job job;
         try {
-            process = program.start();
+            job = Job.start(program);
         } catch (IOException notStarted) {
             console.printError(String.valueOf(notStarted.getMessage()));
             return false;
         }
+        Process process = job.main();
         try {
             feed(process, withData && event instanceof TreeEvent.OfZnode znodeEvent ? znodeEvent.data() : null);
             int code = process.waitFor();
@@ -55,20 +64,20 @@ final class EventProgram {
             return code == 0;
         } finally {
             if (process.isAlive()) {
-                ProcessTerminator.stop(process, GRACE);
+                job.stop(GRACE);
             }
         }
     }
 
-    private static void describe(TreeEvent event, Map<String, String> environment) {
+    private static void describe(TreeEvent event, @Nullable ChangePosition position, Map<String, String> environment) {
         environment.put("FLUXKEEPER_ZXID", event.zxid().toString());
         environment.put("FLUXKEEPER_TYPE", EventFormatter.type(event));
         environment.remove("FLUXKEEPER_PATH"); // an enclosing watch command may have set these variables
         environment.remove("FLUXKEEPER_VERSION");
         environment.remove("FLUXKEEPER_POSITION");
-        String position = EventFormatter.position(event);
+
         if (position != null) {
-            environment.put("FLUXKEEPER_POSITION", position);
+            environment.put("FLUXKEEPER_POSITION", position.toString());
         }
         if (event instanceof TreeEvent.OfZnode znodeEvent) {
             environment.put("FLUXKEEPER_PATH", znodeEvent.path().value());

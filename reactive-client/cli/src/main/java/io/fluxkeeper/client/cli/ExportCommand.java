@@ -8,10 +8,13 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,7 +27,7 @@ import reactor.core.scheduler.Schedulers;
         sortOptions = false,
         description = {
             "Prints a consistent snapshot of a subtree, one JSON object per line, for `import`.",
-            "Ephemeral znodes are skipped.",
+            "Ephemeral and unreadable znodes are skipped, and reported on standard error.",
             ""
         })
 final class ExportCommand extends ServiceCommand {
@@ -33,6 +36,11 @@ final class ExportCommand extends ServiceCommand {
 
     @Option(names = "--acl", description = "Also export the ACL of each znode, unless it is world:anyone:cdrwa.")
     private boolean withAcl;
+
+    @Option(
+            names = "--strict",
+            description = "Print nothing and exit with 1 if a znode, its data or its ACL cannot be read.")
+    private boolean strict;
 
     @Parameters(
             index = "0",
@@ -43,6 +51,11 @@ final class ExportCommand extends ServiceCommand {
 
     /** The paths whose data is damaged on every reachable peer. */
     private final SortedSet<String> lost = new TreeSet<>();
+
+    /** The paths whose ACL has a password hash that this client may not read. */
+    private final SortedSet<String> masked = new TreeSet<>();
+
+    private final Set<String> ephemerals = new HashSet<>();
 
     /**
      * An event of the exported subtree.
@@ -80,11 +93,13 @@ final class ExportCommand extends ServiceCommand {
             if (failure.isPresent()) {
                 throw failure.get();
             }
+            if (reportOmissions(client) && strict) {
+                environment()
+                        .console()
+                        .printError("nothing was exported, because the export would be incomplete (--strict)");
+                return Cli.REFUSED;
+            }
             lines.forEach(environment().console().out()::printlnVerbatim);
-            lost.forEach(each -> environment()
-                    .console()
-                    .printError("SYSTEM_ERROR: " + each
-                            + " is exported without its data, because the data is damaged on all reachable peers"));
             return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
         } catch (IOException error) {
             environment().console().printError("cannot write the export to a temporary file: " + error.getMessage());
@@ -92,15 +107,43 @@ final class ExportCommand extends ServiceCommand {
         }
     }
 
+    /** Says what the export lacks, and returns whether that is more than ephemeral znodes. */
+    private boolean reportOmissions(FluxkeeperClient client) throws InterruptedException {
+        Console console = environment().console();
+        AtomicBoolean unreadable = new AtomicBoolean();
+        SubtreeWalker.forEachUnreadable(client, path, znode -> {
+            unreadable.set(true);
+            console.printError(
+                    "NO_AUTH: " + znode + " and everything below it is left out, because you may not read it");
+        });
+        masked.forEach(each -> console.printError(
+                "NO_AUTH: the ACL of " + each + " lacks its password hashes, because reading them requires ADMIN"));
+        lost.forEach(each -> console.printError("SYSTEM_ERROR: " + each
+                + " is exported without its data, because the data is damaged on all reachable peers"));
+        if (!ephemerals.isEmpty()) {
+            console.printError("ephemeral znodes left out: " + ephemerals.size());
+        }
+        return unreadable.get() || !masked.isEmpty() || !lost.isEmpty();
+    }
+
+    private static void mark(Set<String> paths, TreeEvent.OfZnode znode, boolean belongs) {
+        if (belongs) {
+            paths.add(znode.path().value());
+        } else {
+            paths.remove(znode.path().value());
+        }
+    }
+
     private void spool(Seen seen, SpooledLines lines) throws IOException {
         if (seen.event instanceof TreeEvent.Reset) {
             lines.clear();
             lost.clear();
+            masked.clear();
+            ephemerals.clear();
         } else if (seen.event instanceof TreeEvent.OfZnode znode) {
-            lost.remove(znode.path().value());
-            if (isPersistent(znode) && OutputFormat.lacksData(znode)) {
-                lost.add(znode.path().value());
-            }
+            mark(lost, znode, isPersistent(znode) && OutputFormat.lacksData(znode));
+            mark(masked, znode, seen.acl != null && SubtreeCopy.isMasked(seen.acl));
+            mark(ephemerals, znode, znode.stat() != null && !isPersistent(znode));
             if (isPersistent(znode)) {
                 lines.put(znode.path(), line(znode, seen.acl).toString());
             } else {
@@ -125,6 +168,10 @@ final class ExportCommand extends ServiceCommand {
 
     private static JsonLine line(TreeEvent.OfZnode znode, @Nullable List<Acl> acl) {
         JsonLine line = new JsonLine().put("path", znode.path().value()).putData(znode.data());
+        int sequence = SequenceCounters.toCarry(znode.stat());
+        if (sequence > 0) {
+            line.put("sequence", sequence);
+        }
         return acl == null ? line : line.put("acl", AclText.of(acl));
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.FluxkeeperAdmin;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
@@ -17,13 +18,13 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import reactor.core.Exceptions;
+import reactor.core.publisher.Mono;
 
 @Command(
         name = "handover",
         sortOptions = false,
         description = {
             "Transfers leadership to another peer. Writes pause briefly during the transfer.",
-            "Pass the current leader's address to --connect.",
             "If the ensemble has users, you must authenticate as an operator.",
             ""
         })
@@ -43,26 +44,28 @@ final class HandoverCommand extends ServiceCommand {
     int run(BlockingClient service) throws InterruptedException {
         List<PeerStatus> before = service.statusOfAllPeers();
         PeerStatus old = find(before, status -> status.role().equals("LEADING") && status.serving())
+                .or(() -> find(before, status -> status.serving() && status.leader() != null))
                 .orElse(null);
         if (old == null) {
-            environment().console().printError(leaderHint(before));
+            environment().console().printError("no peer named by --connect knows the leader");
             return before.stream().allMatch(peer -> peer.status() == null) ? Cli.NOT_REACHABLE : Cli.REFUSED;
         }
-        ServerReply.Status oldLeaderStatus = Objects.requireNonNull(old.status());
+        ServerReply.Status view = Objects.requireNonNull(old.status());
+        PeerId from = Objects.requireNonNullElse(view.leader(), view.peer());
         long startNanos = System.nanoTime();
-        PeerResponse<ServerReply.HandedOver> answer = service.awaitEnd(
-                service.query(old.address(), client -> client.admin().peer().handOver(to)));
+        PeerResponse<ServerReply.HandedOver> answer =
+                service.awaitEnd(service.query(old.address(), client -> handOver(client.admin(), from)));
         if (answer.failure() != null) {
             throw answer.failure() instanceof BadRequestException refused && Failures.isUnsupported(refused)
                     ? new IllegalStateException(PeerFailures.describe(refused))
                     : Exceptions.propagate(answer.failure());
         }
-        PeerId leader = awaitLeader(service, oldLeaderStatus.epoch());
+        PeerId leader = awaitLeader(service, view.epoch());
         long millis = (System.nanoTime() - startNanos) / 1_000_000;
         print(
                 () -> "peer " + leader + " leads",
                 () -> new JsonLine()
-                        .put("from", oldLeaderStatus.peer().value())
+                        .put("from", from.value())
                         .put("to", leader.value())
                         .put("millis", millis));
         if (to != null && !to.equals(leader)) {
@@ -80,11 +83,13 @@ final class HandoverCommand extends ServiceCommand {
                 .findFirst();
     }
 
-    private static String leaderHint(List<PeerStatus> peers) {
-        return find(peers, status -> status.serving() && status.leader() != null)
-                .map(peer -> "peer " + Objects.requireNonNull(peer.status()).leader()
-                        + " is the leader; add its address to --connect")
-                .orElse("no peer named by --connect knows the leader");
+    /** Names the leader in the request, because a load balancer may lead this connection to any peer. */
+    private Mono<ServerReply.HandedOver> handOver(FluxkeeperAdmin admin, PeerId leader) {
+        return admin.peer(leader)
+                .handOver(to)
+                .onErrorResume(
+                        failure -> failure instanceof BadRequestException refused && Failures.isUnsupported(refused),
+                        olderRelease -> admin.peer().handOver(to));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.PeerOperations;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.client.inspect.LockQueueView;
 import io.fluxkeeper.client.inspect.LockQueueView.Participant;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,6 +59,9 @@ final class HoldersCommand extends ServiceCommand {
     /** The total number of holders and waiters, including those not shown. */
     private long size;
 
+    /** Whether every member has listed its clients. Otherwise a session that was not found may still be connected. */
+    private boolean askedAll;
+
     /** The peer and the connection that a session is using. */
     private record Found(String peer, ConnectedClient client) {}
 
@@ -66,21 +71,30 @@ final class HoldersCommand extends ServiceCommand {
         List<Participant> shown = all.subList(0, Math.min(top, all.size()));
         Set<SessionId> owners = new HashSet<>();
         shown.forEach(participant -> owners.add(participant.owner()));
+        Function<PeerOperations, Mono<List<ConnectedClient>>> ofOwners = peer -> peer.clients()
+                .filter(connected -> connected.sessions().stream().anyMatch(owners::contains))
+                .collectList();
         List<PeerResponse<List<ConnectedClient>>> peers = owners.isEmpty()
                 ? List.of()
-                : service.queryEach(client -> client.admin()
-                        .peer()
-                        .clients()
-                        .filter(connected -> connected.sessions().stream().anyMatch(owners::contains))
-                        .collectList());
+                : service.queryEach(client -> ofOwners.apply(client.admin().peer()));
         Map<SessionId, Found> where = new HashMap<>();
-        for (PeerResponse<List<ConnectedClient>> peer : peers) {
-            for (ConnectedClient client : peer.value() == null ? List.<ConnectedClient>of() : peer.value()) {
-                client.sessions().forEach(session -> where.put(session, new Found(peer.address(), client)));
-            }
+        long answered = locate(peers, where);
+        if (answered > 0 && !where.keySet().containsAll(owners)) {
+            List<PeerResponse<List<ConnectedClient>>> members = MemberQueries.askAll(service, ofOwners);
+            askedAll = Math.max(answered, locate(members, where)) >= members.size();
         }
         print(shown, Math.max(size, all.size()) - shown.size(), where);
         return PeerFailures.report(peers, environment().console());
+    }
+
+    /** Records where each session is connected, and returns how many peers have answered. */
+    private static long locate(List<PeerResponse<List<ConnectedClient>>> peers, Map<SessionId, Found> where) {
+        for (PeerResponse<List<ConnectedClient>> peer : peers) {
+            for (ConnectedClient client : peer.value() == null ? List.<ConnectedClient>of() : peer.value()) {
+                client.sessions().forEach(session -> where.putIfAbsent(session, new Found(peer.address(), client)));
+            }
+        }
+        return peers.stream().filter(peer -> peer.value() != null).count();
     }
 
     private List<Participant> read(BlockingClient service) throws InterruptedException {
@@ -132,13 +146,15 @@ final class HoldersCommand extends ServiceCommand {
         }
     }
 
-    private static List<String> row(Participant participant, @Nullable Found found) {
+    private List<String> row(Participant participant, @Nullable Found found) {
         return List.of(
                 participant.holds() ? "holds" : "waits",
                 Instant.ofEpochMilli(participant.since()).toString(),
                 participant.name().isEmpty() ? "-" : participant.name(),
                 participant.owner().toString(),
-                found == null ? "not connected" : String.valueOf(found.client().address()),
+                found == null
+                        ? (askedAll ? "not connected" : "unknown")
+                        : String.valueOf(found.client().address()),
                 found == null ? "-" : found.peer(),
                 found == null ? "-" : ClientsCommand.identitiesCell(found.client()));
     }

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.cli.job.JobSupervisor;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
@@ -34,6 +35,32 @@ abstract class HoldingCommand extends ServiceCommand {
      */
     private static final int GRACE_SHARE = 2;
 
+    /** The exit code for a program that cannot be started, as in shells. */
+    private static final int NOT_STARTED = 127;
+
+    @Option(
+            names = "--grace",
+            order = 7,
+            paramLabel = "TIME",
+            converter = Arguments.TimeConverter.class,
+            description =
+                    "How long the command may take to end after SIGTERM or Ctrl-C, before it is killed. Default: 1m")
+    private Duration grace = Duration.ofMinutes(1);
+
+    @Option(
+            names = "--session-timeout",
+            order = 8,
+            paramLabel = "TIME",
+            converter = Arguments.TimeConverter.class,
+            description = "How long the lock survives without contact with the ensemble. Default: 10s")
+    private @Nullable Duration sessionTimeout;
+
+    @Option(
+            names = "--leave-background",
+            order = 9,
+            description = "Release the lock when the command exits, although its background processes still run.")
+    private boolean leavesBackground;
+
     @Option(
             names = "--name",
             order = 1,
@@ -59,29 +86,39 @@ abstract class HoldingCommand extends ServiceCommand {
     /** Returns the lock to acquire; the caller adds the holder's name. */
     abstract LockSpec lock();
 
-    /** Whether to reacquire the lock and restart the program after the lock is lost. */
-    abstract boolean restartsAfterLoss();
+    /** The exit code if another client holds the lock for too long. */
+    int exitCodeIfBusy() {
+        return Cli.REFUSED;
+    }
+
+    /** The exit code after the lock is lost; null to reacquire the lock and restart the program. */
+    abstract @Nullable Integer exitCodeIfLost();
 
     @Override
     final int run(BlockingClient service) throws InterruptedException {
-        FluxkeeperClient client = service.forLongRunningCommand();
+        FluxkeeperClient client = service.forLongRunningCommand(sessionTimeout);
+        Console console = environment().console();
+        if (sessionTimeout != null && !sessionTimeout.equals(client.sessionTimeout())) {
+            console.printError("warning: the ensemble's settings limit the session timeout to "
+                    + Arguments.TimeConverter.text(client.sessionTimeout()));
+        }
+        reportOutages(client);
         Duration notice = client.sessionTimeout().dividedBy(NOTICE_SHARE);
         LockSpec spec = name == null ? lock() : lock().heldBy(name);
         while (true) {
             Lease lease = acquire(service, client, spec.notice(notice));
             if (lease == null) {
-                return Cli.REFUSED;
+                return exitCodeIfBusy();
             }
-            Integer code = runWithLease(lease, notice.dividedBy(GRACE_SHARE));
-            if (code != null) {
-                return code;
+            JobSupervisor.Ending ending = runJob(client, lease, notice.dividedBy(GRACE_SHARE));
+            if (!ending.lost()) {
+                return ending.exitCode();
             }
-            environment()
-                    .console()
-                    .printError("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
+            console.printError("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
             lease.release().subscribe();
-            if (!restartsAfterLoss()) {
-                return Cli.REFUSED;
+            Integer code = exitCodeIfLost();
+            if (code != null || ending.stopped()) {
+                return code == null ? ending.exitCode() : code;
             }
         }
     }
@@ -132,14 +169,23 @@ abstract class HoldingCommand extends ServiceCommand {
                 && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);
     }
 
-    /** Runs the program and returns its exit code, or null if it was stopped because the lock was about to be lost. */
-    private @Nullable Integer runWithLease(Lease lease, Duration grace) throws InterruptedException {
-        environment().console().out().flush();
-        try (HeldProgram program = HeldProgram.start(command, lease, grace)) {
-            return program.exitCode();
+    private JobSupervisor.Ending runJob(FluxkeeperClient client, Lease lease, Duration lossGrace)
+            throws InterruptedException {
+        Console console = environment().console();
+        console.out().flush();
+        ProcessBuilder program = new ProcessBuilder(command).inheritIO();
+        program.environment()
+                .put("FLUXKEEPER_FENCE", Long.toString(lease.fence().number()));
+        try {
+            return new JobSupervisor(
+                            new JobSupervisor.Rules(grace, leavesBackground),
+                            lease,
+                            client::leaseLeft,
+                            console::printError)
+                    .run(program, lossGrace);
         } catch (IOException notStarted) {
-            environment().console().printError(String.valueOf(notStarted.getMessage()));
-            return HeldProgram.NOT_STARTED;
+            console.printError(String.valueOf(notStarted.getMessage()));
+            return new JobSupervisor.Ending(NOT_STARTED, false, false);
         }
     }
 }

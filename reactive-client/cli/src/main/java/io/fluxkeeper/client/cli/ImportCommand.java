@@ -55,7 +55,7 @@ final class ImportCommand extends ServiceCommand {
     private static final int BATCH_BYTES_MAX = 128 << 10;
 
     private static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-    private static final List<String> FIELDS = List.of("path", "data", "dataBase64", "acl");
+    private static final List<String> FIELDS = List.of("path", "data", "dataBase64", "acl", "sequence");
 
     @Option(
             names = "--overwrite",
@@ -92,7 +92,7 @@ final class ImportCommand extends ServiceCommand {
      * @param hasAcl whether the line has an ACL; if not, an existing znode keeps its ACL
      */
     private record ImportedLine(
-            String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean hasAcl) {
+            String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean hasAcl, int sequence) {
         boolean isRoot() {
             return path.equals("/");
         }
@@ -128,15 +128,21 @@ final class ImportCommand extends ServiceCommand {
 
             Flux<ImportedLine> wanted =
                     Flux.<ImportedLine>generate(sink -> next(lines, sink)).subscribeOn(Schedulers.boundedElastic());
+            SequenceCounters counters =
+                    new SequenceCounters(client, environment().console());
             service.awaitEnd(wanted.bufferUntil(new Batching(), true)
-                    .concatMap(batch -> write(client, batch).doOnNext(written::addAndGet))
-                    .then(Mono.just(true)));
+                    .concatMap(batch -> {
+                        batch.forEach(line -> counters.add(ZnodePath.of(line.path), line.sequence));
+                        return write(client, batch).doOnNext(written::addAndGet).then(counters.raiseIfMany());
+                    })
+                    .then(counters.raiseAll())
+                    .thenReturn(true));
             if (unreadable != null) {
                 environment().console().printError(unreadable + "; " + written + " znodes were imported");
                 return Cli.REFUSED;
             }
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
-            return Cli.OK;
+            return counters.hasFailed() ? Cli.REFUSED : Cli.OK;
         } catch (IOException failure) {
             throw usageError(FileErrors.unreadable(file, failure));
         } catch (NodeExistsException existing) {
@@ -190,7 +196,12 @@ final class ImportCommand extends ServiceCommand {
                 throw new IllegalArgumentException(
                         "unknown field " + JsonLine.quote(name) + "; valid fields: " + String.join(", ", FIELDS));
             }
-            if (json.hasNonNull(name) && !json.get(name).isTextual()) {
+            if (name.equals("sequence")) {
+                if (!json.get(name).isInt() || json.get(name).intValue() < 0) {
+                    throw new IllegalArgumentException(
+                            "field 'sequence' must be a number from 0 to " + Integer.MAX_VALUE);
+                }
+            } else if (json.hasNonNull(name) && !json.get(name).isTextual()) {
                 throw new IllegalArgumentException("field '" + name + "' must be a JSON string or null");
             }
         });
@@ -213,7 +224,12 @@ final class ImportCommand extends ServiceCommand {
                 : text.isTextual() ? text.textValue().getBytes(StandardCharsets.UTF_8) : null;
         JsonNode acl = json.path("acl");
         List<Acl> who = acl.isTextual() ? new AclText(AclFormat.parse(acl.textValue())).unlessOpen() : null;
-        return new ImportedLine(moved(new ZnodePath(path.textValue()).value()), data, who, acl.isTextual());
+        return new ImportedLine(
+                moved(new ZnodePath(path.textValue()).value()),
+                data,
+                who,
+                acl.isTextual(),
+                json.path("sequence").intValue());
     }
 
     private String moved(String path) {

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -19,7 +20,7 @@ final class LeadCommand extends HoldingCommand {
     }
 
     @Override
-    boolean restartsAfterLoss() {
-        return true;
+    @Nullable Integer exitCodeIfLost() {
+        return null;
     }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs a command while holding a lock, and exits with that command's exit code.",
             "The command is stopped before another client can acquire the lock.",
-            "If fluxkeeper itself gets SIGKILL, the command runs on: guard its writes with FLUXKEEPER_FENCE.",
+            "The lock is held until the command and its background processes have ended.",
             ""
         })
 final class LockCommand extends HoldingCommand {
@@ -22,6 +22,22 @@ final class LockCommand extends HoldingCommand {
             order = 2,
             description = "Acquire a shared lock instead of an exclusive one.")
     private boolean shared;
+
+    @Option(
+            names = {"-E", "--conflict-exit-code"},
+            order = 5,
+            paramLabel = "N",
+            converter = Arguments.ExitCodeConverter.class,
+            description = "The exit code if --try or --wait gives up, so that the command has not run. Default: 1")
+    private int busyCode = Cli.REFUSED;
+
+    @Option(
+            names = "--lost-exit-code",
+            order = 6,
+            paramLabel = "N",
+            converter = Arguments.ExitCodeConverter.class,
+            description = "The exit code if the lock was lost while the command ran. Default: 1")
+    private int lostCode = Cli.REFUSED;
 
     @ArgGroup
     private @Nullable WaitOptions timeout;
@@ -54,7 +70,12 @@ final class LockCommand extends HoldingCommand {
     }
 
     @Override
-    boolean restartsAfterLoss() {
-        return false;
+    int exitCodeIfBusy() {
+        return busyCode;
+    }
+
+    @Override
+    Integer exitCodeIfLost() {
+        return lostCode;
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.cli.job.JobSupervisor;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -21,6 +22,7 @@ public final class Main {
 
     public static void main(String[] args) {
         LibraryDefaults.apply();
+        JobSupervisor.claimProcess();
         Thread running = Thread.currentThread();
         AtomicBoolean ending = new AtomicBoolean();
         CountDownLatch ended = new CountDownLatch(1);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.link.process.SystemText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -27,7 +28,7 @@ final class PasswordPrompt {
         if (password.isEmpty()) {
             throw new IllegalArgumentException("the password is empty");
         }
-        return password;
+        return SystemText.requireIntact(password, "the password");
     }
 
     private static String fromTerminal(java.io.Console terminal, String user) {

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.PeerOperations;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.client.cli.PeerLatency.Measure;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -44,10 +46,15 @@ final class PeersCommand extends ServiceCommand {
      */
     private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(2);
 
+    @Option(names = "--all", description = MemberQueries.ALL)
+    private boolean all;
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        List<PeerStatus> statuses = service.statusOfAllPeers();
-        List<PeerResponse<Map<Measure, Long>>> measured = service.queryEach(PeersCommand::measure);
+        List<PeerStatus> statuses = all ? MemberQueries.statuses(service) : service.statusOfAllPeers();
+        List<PeerResponse<Map<Measure, Long>>> measured = all
+                ? MemberQueries.askAll(service, peer -> disk(peer).flux().collectMap(micros -> Measure.DISK))
+                : service.queryEach(PeersCommand::measure);
         Zxid newest = statuses.stream()
                 .map(PeerStatus::status)
                 .filter(Objects::nonNull)
@@ -56,8 +63,11 @@ final class PeersCommand extends ServiceCommand {
         List<PeerLatency> peers = new ArrayList<>();
         for (int i = 0; i < statuses.size(); i++) {
             Map<Measure, Long> times = new TreeMap<>();
-            if (measured.get(i).value() != null) {
-                times.putAll(measured.get(i).value());
+            for (PeerResponse<Map<Measure, Long>> each : measured) {
+                if (each.value() != null
+                        && (all ? each.address().equals(statuses.get(i).address()) : each.equals(measured.get(i)))) {
+                    times.putAll(each.value());
+                }
             }
             ServerReply.Status status = statuses.get(i).status();
             Long lag = status == null ? null : StatusCommand.lag(status, newest);
@@ -74,12 +84,7 @@ final class PeersCommand extends ServiceCommand {
     private static Mono<Map<Measure, Long>> measure(FluxkeeperClient client) {
         Mono<Long> reply = shortest(client.admin().status());
         Mono<Long> quorum = shortest(client.raw().sync());
-        Mono<Long> disk = client.admin()
-                .peer()
-                .measure()
-                .filter(measured -> measured.appends() > 0)
-                .map(ServerReply.Measured::appendMicros)
-                .timeout(MEASURE_TIMEOUT);
+        Mono<Long> disk = disk(client.admin().peer());
         return Flux.concat(known(Measure.REPLY, reply), known(Measure.QUORUM, quorum), known(Measure.DISK, disk))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue);
     }
@@ -144,5 +149,12 @@ final class PeersCommand extends ServiceCommand {
             line = value == null ? line.put(measure.field, (String) null) : line.put(measure.field, value);
         }
         return line.put("slow", slow);
+    }
+
+    private static Mono<Long> disk(PeerOperations peer) {
+        return peer.measure()
+                .filter(measured -> measured.appends() > 0)
+                .map(ServerReply.Measured::appendMicros)
+                .timeout(MEASURE_TIMEOUT);
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.options.Context;
+import io.fluxkeeper.link.process.SystemText;
 import io.fluxkeeper.link.tls.TlsFileException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             WhoAmICommand.class,
             WatchCommand.class,
             ObserveCommand.class,
+            MirrorCommand.class,
             LockCommand.class,
             LeadCommand.class,
             StatusCommand.class,
@@ -249,6 +251,11 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                 throw new ParameterException(
                         Objects.requireNonNull(spec).commandLine(),
                         "--auth (or FLUXKEEPER_AUTH) must be NAME:PASSWORD");
+            }
+            try {
+                SystemText.requireIntact(auth, "the credential");
+            } catch (IllegalArgumentException altered) {
+                throw new ParameterException(Objects.requireNonNull(spec).commandLine(), altered.getMessage(), altered);
             }
             boolean user = auth.startsWith(USER) && auth.indexOf(':', USER.length()) > 0;
             credentials.put(user ? "user" : "digest", user ? auth.substring(USER.length()) : auth);

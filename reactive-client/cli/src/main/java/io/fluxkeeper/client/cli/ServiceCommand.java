@@ -1,6 +1,8 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.TerminalOutput;
 import java.util.List;
@@ -8,11 +10,17 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParentCommand;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Base class of the commands that send requests to the service and print the responses. */
 abstract class ServiceCommand implements Callable<Integer> {
     @ParentCommand
     private @Nullable CommandEnvironment environment;
+
+    private final Disposable.Swap outageReports = Disposables.swap();
 
     /** Runs the command and returns its exit code. Exceptions propagate to {@link Failures}, which reports them. */
     @Override
@@ -25,6 +33,8 @@ abstract class ServiceCommand implements Callable<Integer> {
         } catch (SessionExpiredException expired) {
             service.forgetClient();
             throw expired;
+        } finally {
+            outageReports.dispose();
         }
         environment().console().out().flush();
         return code;
@@ -70,5 +80,20 @@ abstract class ServiceCommand implements Callable<Integer> {
      */
     final boolean isOutputClosed() {
         return environment().console().out().checkError();
+    }
+
+    /** Until the command ends, tells the user when no peer can be reached, and when one can again. */
+    final void reportOutages(FluxkeeperClient client) {
+        Console console = environment().console();
+        outageReports.update(client.sessionStates()
+                .filter(state -> !state.isLast())
+                .map(SessionState.Suspended.class::isInstance)
+                .distinctUntilChanged()
+                .switchMap(down -> down ? Mono.delay(console.noticeDelay()).thenReturn(true) : Mono.just(false))
+                .distinctUntilChanged()
+                .skipUntil(down -> down)
+                .publishOn(Schedulers.boundedElastic())
+                .subscribe(
+                        down -> console.printError(down ? "no peer can be reached; still trying" : "connected again")));
     }
 }

@@ -11,6 +11,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "shell",
@@ -23,6 +24,11 @@ import picocli.CommandLine.Command;
 final class ShellCommand extends ServiceCommand {
     private static final String PROMPT = "fluxkeeper> ";
     private static final String HISTORY_FILE = ".fluxkeeper_history";
+
+    @Option(
+            names = {"-e", "--stop-on-error"},
+            description = "Stop at the first command that fails. A script can ask for this with the line `set -e`.")
+    private boolean stopOnError;
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
@@ -79,20 +85,28 @@ final class ShellCommand extends ServiceCommand {
     /** Runs the command lines until exit or end of input, and returns the exit code of the last command. */
     private int run(Source lines, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
+        int number = 0;
         for (String line = lines.next(); line != null; line = lines.next()) {
-            List<String> words;
+            number++;
+            List<String> words = List.of();
             try {
                 words = ShellWords.of(line);
             } catch (IllegalArgumentException wrong) {
                 console.printError(String.valueOf(wrong.getMessage()));
                 code = Cli.USAGE;
-                continue;
             }
             if (words.equals(List.of("exit")) || words.equals(List.of("quit"))) {
                 return code;
             }
-            if (!words.isEmpty()) {
+            if (words.equals(List.of("set", "-e")) || words.equals(List.of("set", "+e"))) {
+                stopOnError = words.contains("-e");
+                code = Cli.OK;
+            } else if (!words.isEmpty()) {
                 code = runLine(words, console);
+            }
+            if (stopOnError && code != Cli.OK) {
+                console.printError("stopped at line " + number);
+                return code;
             }
             if (console.ending().get()) {
                 return Cli.INTERRUPTED; // the rest of the script must not run

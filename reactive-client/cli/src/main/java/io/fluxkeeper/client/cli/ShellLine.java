@@ -33,6 +33,7 @@ import picocli.CommandLine.ScopeType;
             WhoAmICommand.class,
             WatchCommand.class,
             ObserveCommand.class,
+            MirrorCommand.class,
             StatusCommand.class,
             PeersCommand.class,
             HandoverCommand.class,

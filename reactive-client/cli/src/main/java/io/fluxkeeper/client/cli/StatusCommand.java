@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
@@ -24,9 +25,12 @@ final class StatusCommand extends ServiceCommand {
             List.of("ADDRESS", "PEER", "ROLE", "EPOCH", "ZXID", "LAG", "ZNODES", "SESSIONS", "NOTE");
     private static final String NONE = "-";
 
+    @Option(names = "--all", description = MemberQueries.ALL)
+    private boolean all;
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        List<PeerStatus> peers = service.statusOfAllPeers();
+        List<PeerStatus> peers = all ? MemberQueries.statuses(service) : service.statusOfAllPeers();
         Zxid newest = peers.stream()
                 .map(PeerStatus::status)
                 .filter(Objects::nonNull)

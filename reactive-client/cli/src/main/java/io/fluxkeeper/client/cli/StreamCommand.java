@@ -37,6 +37,7 @@ abstract class StreamCommand extends ServiceCommand {
     final FluxkeeperClient awaitPeer(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
         service.awaitNullable(client.raw().exists(path.value()));
+        reportOutages(client);
         return client;
     }
 

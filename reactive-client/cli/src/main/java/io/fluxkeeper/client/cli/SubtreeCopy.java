@@ -76,6 +76,7 @@ final class SubtreeCopy {
     }
 
     private final Plan plan;
+    private final SequenceCounters counters;
     private final FluxkeeperClient source;
     private final BlockingClient sourceService;
     private final FluxkeeperClient target;
@@ -95,7 +96,9 @@ final class SubtreeCopy {
             FluxkeeperClient source,
             BlockingClient sourceService,
             FluxkeeperClient target,
-            BlockingClient targetService) {
+            BlockingClient targetService,
+            SequenceCounters counters) {
+        this.counters = counters;
         this.plan = plan;
         this.source = source;
         this.sourceService = sourceService;
@@ -200,6 +203,7 @@ final class SubtreeCopy {
             flush();
         }
         batchBytes += bytes;
+        counters.add(path, plan.depth == null ? SequenceCounters.toCarry(event.stat()) : 0);
         if (type == EventType.CREATED && !path.isRoot()) {
             batch.add(new Operation.Create(path.value(), data, CreateMode.PERSISTENT, null));
             sources.add(event.path());
@@ -245,12 +249,14 @@ final class SubtreeCopy {
             throw new NoNodeException(ServerReply.Refused.at(
                     snapshotZxid, ErrorCode.NO_NODE, plan.from.value(), plan.from + " does not exist"));
         }
-        if (!incomplete && copyAtomically()) {
-            return;
+        if (incomplete || !copyAtomically()) {
+            flush();
         }
-        flush();
-        deleteMarker();
-        incomplete = false;
+        targetService.awaitEnd(counters.raiseAll().thenReturn(true));
+        if (incomplete) {
+            deleteMarker();
+            incomplete = false;
+        }
     }
 
     /**
@@ -290,6 +296,7 @@ final class SubtreeCopy {
             List<Operation> all = withAcls();
             targetService.begin();
             targetService.awaitWrite(target.raw().multi(all));
+            targetService.awaitEnd(counters.raiseIfMany().thenReturn(true));
             batch.clear();
             sources.clear();
             batchBytes = 0;
@@ -339,7 +346,7 @@ final class SubtreeCopy {
 
     private static AclText requireUnmaskedAcl(ZnodePath znode, @Nullable List<Acl> acl) {
         List<Acl> known = acl == null ? List.of(Acl.OPEN) : acl;
-        if (known.stream().anyMatch(entry -> entry.identity().id().endsWith(HIDDEN))) {
+        if (isMasked(known)) {
             throw refused(ErrorCode.NO_AUTH, znode, "copying the ACL of " + znode + " requires the ADMIN permission");
         }
         return new AclText(known);
@@ -397,5 +404,10 @@ final class SubtreeCopy {
         } catch (NoNodeException none) {
             // already deleted
         }
+    }
+
+    /** Whether the service has hidden password hashes in this ACL, so that a copy of it would lock their users out. */
+    static boolean isMasked(List<Acl> acl) {
+        return acl.stream().anyMatch(entry -> entry.identity().id().endsWith(HIDDEN));
     }
 }

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.LinkedTransferQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 
@@ -157,5 +158,22 @@ final class SubtreeWalker {
             section.branch.sections++;
         }
         open.push(section);
+    }
+
+    /** Finds the descendants that an observation hides from this client, other than reserved znodes. */
+    static void forEachUnreadable(FluxkeeperClient client, ZnodePath top, Consumer<ZnodePath> action)
+            throws InterruptedException {
+        new SubtreeWalker(client, new Visitor() {
+                    @Override
+                    public void onZnode(Branch branch, ZnodePath znode, @Nullable Stat stat) {
+                        if (stat == null && !ReservedZnodes.contain(client.root(), znode)) {
+                            action.accept(znode);
+                        }
+                    }
+
+                    @Override
+                    public void onBranchEnd(Branch branch) {}
+                })
+                .run(top);
     }
 }

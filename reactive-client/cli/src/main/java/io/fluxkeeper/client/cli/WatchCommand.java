@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
             "FLUXKEEPER_PATH, FLUXKEEPER_VERSION, FLUXKEEPER_ZXID and FLUXKEEPER_POSITION.",
             "With --data, COMMAND gets the znode's data on standard input.",
             "If COMMAND fails, the watch prints an error and continues. In that case,",
-            "fluxkeeper exits with code 1 when the watch ends."
+            "fluxkeeper exits with code 1 when the watch ends.",
+            "To keep a file equal to a znode, use the mirror command."
         })
 final class WatchCommand extends StreamCommand {
     /** Which znodes to watch. */
@@ -62,6 +63,12 @@ final class WatchCommand extends StreamCommand {
     @Option(names = "--data", order = 9, description = "Also print the znode's new data for each change.")
     private boolean withData;
 
+    @Option(
+            names = "--markers",
+            order = 9,
+            description = "With --data, also run COMMAND for RESET and EXACT, which have no data.")
+    private boolean markers;
+
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
@@ -87,14 +94,17 @@ final class WatchCommand extends StreamCommand {
      */
     private int runForEach(FluxkeeperClient client, WatchSpec spec) throws InterruptedException {
         EventProgram program = new EventProgram(command, withData, environment().console());
+        MarkerFilter filter =
+                new MarkerFilter(program, path, watchScope(), environment().console());
         boolean succeeded = true;
         long left = count == null ? Long.MAX_VALUE : count;
         WatchSpec next = spec;
-        while (left > 0) {
+        while (true) {
             try (BlockingFluxIterator<TreeEvent> events =
                     new BlockingFluxIterator<>(client.watch(next), EventProgram.AHEAD)) {
-                while (left > 0 && events.hasNext()) {
-                    succeeded &= program.run(events.next());
+                while ((left > 0 || filter.isResetting()) && events.hasNext()) {
+                    TreeEvent event = events.next();
+                    succeeded &= withData && !markers ? filter.accept(event) : program.run(event, event.position());
                     left--;
                 }
                 break;

@@ -1,16 +1,21 @@
 package io.fluxkeeper.server.acceptance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -86,6 +91,29 @@ abstract class Installation {
         LaunchedPeer peer = new LaunchedPeer(launcher(), folder, port(), port());
         peers.add(peer);
         return peer;
+    }
+
+    /** Starts three peers as one ensemble, and waits until they serve. */
+    List<LaunchedPeer> startThree(Consumer<LaunchedPeer> configure) throws IOException {
+        List<LaunchedPeer> three = List.of(peer(), peer(), peer());
+        String members = IntStream.range(0, 3)
+                .mapToObj(i -> (i + 1) + "=127.0.0.1:" + port() + ":" + three.get(i).clientPort)
+                .collect(Collectors.joining(","));
+        for (LaunchedPeer peer : three) {
+            configure.accept(peer.set("id", three.indexOf(peer) + 1).set("ensemble", members));
+            peer.launch();
+        }
+        three.forEach(LaunchedPeer::awaitServing);
+        return three;
+    }
+
+    /** Sends text to a local port, and returns everything up to the end of the connection. */
+    static String exchange(String request, int port) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            socket.setSoTimeout((int) DEADLINE.toMillis());
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
     }
 
     int port() {

@@ -55,6 +55,11 @@ final class LaunchedPeer {
         return this;
     }
 
+    LaunchedPeer unset(String key) {
+        configuration.remove(key);
+        return this;
+    }
+
     LaunchedPeer variable(String name, Object value) {
         variables.put(name, value.toString());
         return this;
@@ -131,6 +136,10 @@ final class LaunchedPeer {
         process.terminate();
         assertThat(exitCode()).isZero();
         kill();
+    }
+
+    void signal(String name) {
+        process.signal(name);
     }
 
     int exitCode() {

@@ -60,8 +60,8 @@ class PortsAndLogsIT extends Installation {
         assertThatThrownBy(() -> fromOrigin("https://other.example", webSocketPort))
                 .hasMessageContaining("403");
 
-        assertThat(fourLetterWord("ruok", zooKeeperPort)).isEqualTo("imok");
-        assertThat(fourLetterWord("srvr", zooKeeperPort)).doesNotContain("Mode:");
+        assertThat(exchange("ruok", zooKeeperPort)).isEqualTo("imok");
+        assertThat(exchange("srvr", zooKeeperPort)).doesNotContain("Mode:");
         try (ZooKeeper client = new ZooKeeper("127.0.0.1:" + zooKeeperPort, 30_000, event -> {})) {
             await().untilAsserted(() ->
                     assertThat(new String(client.getConfig(false, null), UTF_8)).contains("127.0.0.9:2181"));
@@ -157,14 +157,6 @@ class PortsAndLogsIT extends Installation {
     private static ApiClient fromOrigin(String origin, int port) {
         return ApiClient.connect(
                 WebsocketClientTransport.create("127.0.0.1", port).header("Origin", origin));
-    }
-
-    private static String fourLetterWord(String word, int port) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
-            socket.setSoTimeout((int) DEADLINE.toMillis());
-            socket.getOutputStream().write(word.getBytes(UTF_8));
-            return new String(socket.getInputStream().readAllBytes(), UTF_8);
-        }
     }
 
     /** The value of the first series; 0 if there is none. */

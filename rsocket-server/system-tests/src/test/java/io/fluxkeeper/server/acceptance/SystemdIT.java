@@ -41,6 +41,25 @@ class SystemdIT extends Installation {
     }
 
     @Test
+    void aPeerWaitsForItsHostName() throws Exception {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
+        LaunchedPeer peer =
+                peer().jvmOption("-Djdk.net.hosts.file=" + hosts).jvmOption("-Dsun.net.inetaddr.negative.ttl=0");
+        peer.set("client", "late.test:" + peer.clientPort).launch();
+        await().until(() -> peer.log().contains("cannot be resolved"));
+        Files.writeString(hosts, "127.0.0.1 localhost late.test\n");
+        peer.awaitServing();
+    }
+
+    @Test
+    void aPeerSurvivesSighup() throws Exception {
+        LaunchedPeer peer = peer().start();
+        peer.signal("HUP");
+        await().during(QUIET).until(() -> peer.admin("/readyz").statusCode() == 200);
+        peer.stop();
+    }
+
+    @Test
     void systemdAcceptsTheUnit() throws Exception {
         Path installed = Files.writeString(
                 directory.resolve("fluxkeeper.service"), unit().replace("/opt/fluxkeeper", home.toString()));

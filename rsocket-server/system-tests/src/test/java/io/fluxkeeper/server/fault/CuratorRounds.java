@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.fault;
 
 import io.fluxkeeper.server.TestPorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +25,13 @@ class CuratorRounds {
     @Timeout(3600)
     void curatorRecipesSurviveLeaderFailures(@TempDir Path directory) throws Exception {
         List<Integer> ports = TestPorts.take(3);
+        Path advertising = Files.writeString(directory.resolve("peer.yaml"), "zookeeper.advertised: auto");
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
-                .started(peer -> peer.with("--zookeeper-port", String.valueOf(ports.get(peer.id - 1))))) {
+                .started(peer -> peer.with(
+                        "--config",
+                        advertising.toString(),
+                        "--zookeeper-port",
+                        String.valueOf(ports.get(peer.id - 1))))) {
             ensemble.awaitServing();
             String addresses = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
             CuratorWorkload.Shared shared = new CuratorWorkload.Shared();

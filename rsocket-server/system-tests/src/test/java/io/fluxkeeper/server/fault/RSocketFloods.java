@@ -318,6 +318,10 @@ final class RSocketFloods {
             rows.add(refused(route, "unknown field", s -> "{'x':'" + data(s) + "'}")
                     .times(1));
         }
+        rows.add(accepted("peer.relay", "clients", s -> "{'peer':1,'route':'peer.clients'}")
+                .times(500));
+        rows.add(refused("peer.relay", "long route", s -> "{'peer':1,'route':'" + data(s) + "'}")
+                .times(1));
         rows.add(accepted("settings.change", "same value", s -> "{'changes':{'ephemeralsMax':'10000'}}")
                 .times(500));
         rows.add(refused(

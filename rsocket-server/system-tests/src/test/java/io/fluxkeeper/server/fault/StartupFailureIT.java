@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
@@ -72,13 +73,23 @@ class StartupFailureIT {
         }
     }
 
+    /** The unit restarts a peer after exit code 75, but not after 1. */
     @Test
-    void unknownHostExitsWithCodeOne() throws Exception {
-        assertThat(run("--data", data(), "--client", "nobody.invalid:7400"))
-                .isEqualTo(
-                        new Ended(
-                                1,
-                                "fluxkeeper: cannot listen for clients at nobody.invalid:7400: the host name cannot be resolved\n"));
+    void aHostThatStaysUnknownEndsTheWait() throws Exception {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
+        Supplier<Launcher> server = () -> Launcher.java("-Xmx128m", "-Djdk.net.hosts.file=" + hosts)
+                .jar(ServerProcess.JAR, "--data", data(), "--client", "nobody.invalid:7400");
+        try (ChildProcess byHand = server.get().start();
+                ChildProcess bySystemd = server.get()
+                        .environment(
+                                "NOTIFY_SOCKET", directory.resolve("notify").toString())
+                        .start()) {
+            assertThat(bySystemd.awaitExit()).isEqualTo(75);
+            assertThat(byHand.awaitExit()).isOne();
+            assertThat(byHand.output())
+                    .endsWith(
+                            "fluxkeeper: cannot listen for clients at nobody.invalid:7400: the host name cannot be resolved\n");
+        }
     }
 
     @Test

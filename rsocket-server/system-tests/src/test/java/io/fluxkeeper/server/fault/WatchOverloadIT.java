@@ -111,9 +111,9 @@ class WatchOverloadIT {
                         greedy.exists("/" + i + name, true);
                     }
                 })
-                .isInstanceOf(KeeperException.QuotaExceededException.class);
+                .isInstanceOf(KeeperException.BadArgumentsException.class);
         assertThatThrownBy(() -> greedy.addWatch("/" + name, AddWatchMode.PERSISTENT_RECURSIVE))
-                .isInstanceOf(KeeperException.QuotaExceededException.class);
+                .isInstanceOf(KeeperException.BadArgumentsException.class);
 
         FluxkeeperClient bystander = client();
         AtomicInteger events = new AtomicInteger();

@@ -105,7 +105,7 @@ class HandoverCommandTest {
         assertThat(leader()).isEqualTo(leader);
         String follower =
                 ensemble.addresses().get(otherThan(leader, gone).value() - 1).toString();
-        assertThat(new CommandLines(follower).run("handover").err())
-                .isEqualTo("fluxkeeper: peer " + leader + " is the leader; add its address to --connect\n");
+        assertThat(new CommandLines(follower).run("handover"))
+                .isEqualTo(new Run(0, "peer " + otherThan(leader, gone) + " leads\n", ""));
     }
 }

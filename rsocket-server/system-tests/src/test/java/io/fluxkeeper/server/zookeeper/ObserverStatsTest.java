@@ -26,7 +26,8 @@ class ObserverStatsTest {
 
     @Test
     void observerDoesNotHideADeadVoter() throws Exception {
-        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(4, peer -> peer.set(ConfigKey.ZOOKEEPER_PORT, "0"))
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
+                        4, peer -> peer.set(ConfigKey.ZOOKEEPER_PORT, "0").set(ConfigKey.ZOOKEEPER_ADVERTISED, "auto"))
                 .block(SOON);
         try {
             ensemble.ready().block(SOON);

@@ -1,0 +1,129 @@
+package io.fluxkeeper.client.cli;
+
+import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Carries sequence counters to a copy, so that new sequential znodes there sort after the copied ones and do not collide with them. Creating a child advances a counter, so the counters are raised after the znodes are written. Not thread-safe. */
+final class SequenceCounters {
+    /** The leading zero tells a sequence number from a timestamp. */
+    private static final Pattern NUMBERED = Pattern.compile("[^0-9](0[0-9]{9})$");
+
+    private static final int PENDING_MAX = 10_000;
+    private static final int IN_FLIGHT_MAX = 16;
+
+    /** How far a counter is advanced by creating and deleting children, where it cannot be set. */
+    private static final int ADVANCE_MAX = 100_000;
+
+    private static final int ADVANCE_BATCH = 100;
+
+    private final FluxkeeperClient target;
+    private final Console console;
+    private final Map<ZnodePath, Integer> pending = new HashMap<>();
+
+    /** The pending znodes that have numbered children, and so are unusable without their counter. */
+    private final Set<ZnodePath> numbered = new HashSet<>();
+
+    private volatile boolean failed;
+
+    SequenceCounters(FluxkeeperClient target, Console console) {
+        this.target = target;
+        this.console = console;
+    }
+
+    /** The counter to carry; 0 if creating the znode's children restores it anyway. */
+    static int toCarry(@Nullable Stat stat) {
+        return stat == null || counterOf(stat) <= stat.numChildren() ? 0 : counterOf(stat);
+    }
+
+    private static int counterOf(Stat stat) {
+        return (stat.cversion() + stat.numChildren()) >>> 1;
+    }
+
+    /** Records a copied znode. Its name counts too, because its parent's counter may not be part of the copy. */
+    void add(ZnodePath path, int counter) {
+        if (counter > 0) {
+            pending.merge(path, counter, Math::max);
+        }
+        Matcher name = NUMBERED.matcher(path.value());
+        if (name.find()) {
+            ZnodePath parent = Objects.requireNonNull(path.parent());
+            pending.merge(parent, Integer.parseInt(name.group(1)) + 1, Math::max);
+            numbered.add(parent);
+        }
+    }
+
+    /** Whether a znode with numbered children was left with a counter that is too low. */
+    boolean hasFailed() {
+        return failed;
+    }
+
+    Mono<Void> raiseIfMany() {
+        return Mono.defer(() -> pending.size() < PENDING_MAX ? Mono.empty() : raiseAll());
+    }
+
+    /** Raises the recorded counters, and prints those that cannot be raised. */
+    Mono<Void> raiseAll() {
+        return Flux.defer(() -> Flux.fromIterable(pending.entrySet()))
+                .flatMap(
+                        wanted -> raise(wanted.getKey(), wanted.getValue()).map(why -> Map.entry(wanted.getKey(), why)),
+                        IN_FLIGHT_MAX)
+                .publishOn(Schedulers.boundedElastic())
+                .doOnNext(problem -> {
+                    if (numbered.contains(problem.getKey())) {
+                        failed = true;
+                    }
+                    console.printError("the sequence counter of " + problem.getKey()
+                            + " was not restored, so sequential names will repeat: " + problem.getValue());
+                })
+                .then(Mono.fromRunnable(() -> {
+                    pending.clear();
+                    numbered.clear();
+                }));
+    }
+
+    /** Completes empty, or emits why the counter cannot be raised. */
+    private Mono<String> raise(ZnodePath path, int next) {
+        return target.raw()
+                .multi(List.of(new RecipeOperation.Sequence(path, next)))
+                .then(Mono.<String>empty())
+                .onErrorResume(
+                        failure -> failure instanceof BadRequestException || failure instanceof RefusedException,
+                        refused -> target.raw()
+                                .exists(path.value())
+                                .flatMap(stat -> next - counterOf(stat) > ADVANCE_MAX
+                                        ? Mono.just(Failures.describe(refused))
+                                        : advance(path, next - counterOf(stat)).then(Mono.<String>empty())))
+                .onErrorResume(RefusedException.class, refused -> Mono.just(Failures.describe(refused)));
+    }
+
+    /** Works at every semantics version and without ADMIN. No reader sees the child, but watches report it. */
+    private Mono<Void> advance(ZnodePath path, int steps) {
+        ZnodePath child = path.child("fluxkeeper-sequence");
+        List<Operation> step = List.of(
+                new Operation.Create(child.value(), null, CreateMode.PERSISTENT, null),
+                new Operation.Delete(child, Operation.ANY_VERSION));
+        return Flux.range(0, Math.max(0, steps))
+                .flatMapIterable(any -> step)
+                .buffer(ADVANCE_BATCH * step.size())
+                .concatMap(target.raw()::multi)
+                .then();
+    }
+}

@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# Kills a job when the command line that holds its lock is killed or suspended. Must run in macOS's bash 3.2.
+# $1 is the variable that marks the job's processes, and $2 the time to wait for the first line.
+# Each line of input has the seconds that the lock is safe for, and the ids of the job's processes.
+trap '' HUP INT QUIT TERM TSTP TTIN TTOU USR1 USR2 ALRM
+ROUNDS_MAX=20
+EXIT_FIRED=3
+
+seconds=$2 known=
+while read -r -t "$seconds" next processes; do
+  seconds=$next known=$processes
+done
+
+# Suspend each process first, so that it cannot start another between the search and the kill.
+stopped=' '
+for ((round = 0; round < ROUNDS_MAX; round++)); do
+  before=$stopped
+  for process in $known $(grep -l -s -F "$1=" /proc/[0-9]*/environ); do
+    process=${process//[^0-9]/}
+    [[ $stopped == *" $process "* ]] && continue
+    kill -STOP "$process"
+    stopped+="$process "
+    known+=" $(cat /proc/"$process"/task/*/children || pgrep -P "$process")"
+  done
+  [ "$stopped" != "$before" ] || break
+done
+# shellcheck disable=SC2086 # a list of numbers
+kill -KILL $stopped
+exit "$EXIT_FIRED"

@@ -1,0 +1,131 @@
+package io.fluxkeeper.server.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Lease;
+import io.fluxkeeper.core.process.ChildProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No process of a job may run once the next client has the lock. */
+@Tag("slow")
+class JobControlIT extends ShellScripts {
+    /** The worker runs until the test lets it finish, or its directory is gone. */
+    @BeforeEach
+    void writeWorker() throws IOException {
+        write(
+                "worker",
+                "echo $$ > pid; while [ -e worker ] && [ ! -e finish ]; do sleep 0.05; done; echo finished > result");
+    }
+
+    private void awaitWorker() {
+        await().until(() -> file("pid") != null && file("pid").endsWith("\n"));
+    }
+
+    private boolean workerRuns() throws Exception {
+        return run("ps", "-o", "stat=", "-p", file("pid").strip())
+                .output()
+                .strip()
+                .matches("[^Z].*");
+    }
+
+    private CompletableFuture<Lease> nextHolder() {
+        return DistributedLock.of("/l").acquire(client).toFuture();
+    }
+
+    private void assertLockIsKeptUntilTheWorkerFinishes(Duration observed) throws Exception {
+        awaitWorker();
+        CompletableFuture<Lease> next = nextHolder();
+        assertThatThrownBy(() -> next.get(observed.toMillis(), TimeUnit.MILLISECONDS))
+                .isInstanceOf(TimeoutException.class);
+        write("finish", "");
+        next.get();
+        assertThat(file("result")).isEqualTo("finished\n");
+    }
+
+    @Test
+    void cleanupAfterSigtermFinishesUnderTheLock() throws Exception {
+        ChildProcess lock = startScript(
+                "exec fluxkeeper lock /l -- bash -c 'trap \"sh worker\" EXIT; sh -c \"touch started; exec sleep 100\"'");
+        await().until(() -> file("started") != null);
+        lock.terminate();
+        assertLockIsKeptUntilTheWorkerFinishes(QUIET.multipliedBy(3));
+        assertThat(lock.awaitExit(DEADLINE)).isEqualTo(143);
+    }
+
+    /** Without its native library, the command line cannot adopt orphans and must find them by their environment. */
+    @ParameterizedTest
+    @CsvSource({"setsid env -i,", ", -Djna.nounpack=true"})
+    void backgroundProcessesKeepTheLock(String wrapper, String options) throws Exception {
+        ChildProcess lock = startScript("FLUXKEEPER_OPTS=%s exec fluxkeeper lock /l -- sh -c '(%s sh worker &); exit 7'"
+                .formatted(Objects.toString(options, ""), Objects.toString(wrapper, "")));
+        assertLockIsKeptUntilTheWorkerFinishes(QUIET);
+        assertThat(lock.awaitExit(DEADLINE)).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INT", "USR1", "KILL", "STOP"})
+    void noSignalLeavesTheJobRunningUnderTheNextHolder(String signal) throws Exception {
+        client.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 6_000L)).block(DEADLINE);
+        ChildProcess lock = startScript("exec setsid fluxkeeper lead /l -- bash -c 'sh worker & wait'");
+        awaitWorker();
+        // Ctrl-C reaches the whole process group.
+        assertThat(run("kill", "-s", signal, "--", (signal.equals("INT") ? "-" : "") + lock.pid())
+                        .code())
+                .isZero();
+        nextHolder().get();
+        assertThat(workerRuns()).as(lock.output()).isFalse();
+    }
+
+    @Test
+    void signalsReachTheJobAndGraceLimitsItsEnd() throws Exception {
+        ChildProcess lock = startScript("exec fluxkeeper lock --grace 1s /l -- bash -c"
+                + " 'for s in HUP USR1 USR2 TERM; do trap \"echo got $s\" $s; done; . ./worker'");
+        awaitWorker();
+        for (String signal : List.of("HUP", "USR1", "USR2")) {
+            lock.signal(signal);
+            lock.awaitLine(("got " + signal)::equals);
+        }
+        lock.terminate();
+        assertThat(lock.awaitExit(DEADLINE)).isEqualTo(143);
+        assertThat(lock.output()).contains("killing what did not end in time");
+        assertThat(workerRuns()).isFalse();
+    }
+
+    @Test
+    void scriptsCanTellBusyFromLost() throws Exception {
+        String command = "exec fluxkeeper lock -n -E 75 --lost-exit-code 76 --session-timeout 5m /l -- sh worker";
+        ChildProcess holder = startScript(command);
+        awaitWorker();
+        assertThat(script(command).code()).isEqualTo(75);
+        client.raw().deleteSubtree("/l", true).block(DEADLINE);
+        assertThat(holder.awaitExit(DEADLINE)).isEqualTo(76);
+        assertThat(holder.output()).contains("limit the session timeout to 1m");
+    }
+
+    @Test
+    void aScriptCanStartAServiceUnderTheLock() throws Exception {
+        Result daemon = script("fluxkeeper lock /l -- sh -c 'setsid sh worker > /dev/null 2>&1 &'");
+        assertThat(daemon.code()).isZero();
+        assertThat(daemon.output()).contains("a daemon continues without the lock");
+        assertThat(script("fluxkeeper lock --leave-background /l -- sh -c 'sh worker &'")
+                        .code())
+                .isZero();
+        awaitWorker();
+        assertThat(workerRuns()).isTrue();
+    }
+}
