@@ -39,7 +39,8 @@ final class ExportCommand extends ServiceCommand {
 
     @Option(
             names = "--strict",
-            description = "Print nothing and exit with 1 if a znode, its data or its ACL cannot be read.")
+            description =
+                    "Print nothing and exit with 1 if a znode, its data or its ACL cannot be read. Implies --acl.")
     private boolean strict;
 
     @Parameters(
@@ -157,7 +158,7 @@ final class ExportCommand extends ServiceCommand {
     }
 
     private Mono<Seen> fetchAcl(FluxkeeperClient client, TreeEvent event) {
-        return withAcl && event instanceof TreeEvent.OfZnode znode && isPersistent(znode)
+        return (withAcl || strict) && event instanceof TreeEvent.OfZnode znode && isPersistent(znode)
                 ? client.raw()
                         .acl(znode.path().value())
                         .map(access -> Optional.ofNullable(access.acl()))

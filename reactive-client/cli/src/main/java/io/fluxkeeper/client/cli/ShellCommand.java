@@ -3,6 +3,9 @@ package io.fluxkeeper.client.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
@@ -24,6 +27,15 @@ import picocli.CommandLine.Option;
 final class ShellCommand extends ServiceCommand {
     private static final String PROMPT = "fluxkeeper> ";
     private static final String HISTORY_FILE = ".fluxkeeper_history";
+
+    /** The lines with which Bash scripts begin, such as {@code set -euo pipefail}. Only {@code -e} has an effect. */
+    private static final Pattern SHELL_OPTIONS =
+            Pattern.compile("set( [-+][eEuxo]+| errexit| nounset| pipefail| xtrace)+( #.*)?");
+
+    private static final Pattern ERROR_OPTION = Pattern.compile("([-+])[Eux]*(e|o errexit)");
+
+    /** A backslash at the end of a word stays literal, as in {@code C:\}. */
+    private static final Pattern CONTINUED = Pattern.compile("\\s*[^#\\s].*\\s\\\\");
 
     @Option(
             names = {"-e", "--stop-on-error"},
@@ -88,6 +100,9 @@ final class ShellCommand extends ServiceCommand {
         int number = 0;
         for (String line = lines.next(); line != null; line = lines.next()) {
             number++;
+            for (; CONTINUED.matcher(line).matches(); number++) {
+                line = line.substring(0, line.length() - 1) + Objects.requireNonNullElse(lines.next(), "");
+            }
             List<String> words = List.of();
             try {
                 words = ShellWords.of(line);
@@ -98,8 +113,9 @@ final class ShellCommand extends ServiceCommand {
             if (words.equals(List.of("exit")) || words.equals(List.of("quit"))) {
                 return code;
             }
-            if (words.equals(List.of("set", "-e")) || words.equals(List.of("set", "+e"))) {
-                stopOnError = words.contains("-e");
+            if (SHELL_OPTIONS.matcher(String.join(" ", words)).matches()) {
+                Matcher option = ERROR_OPTION.matcher(line);
+                stopOnError = option.find() ? option.group(1).equals("-") : stopOnError;
                 code = Cli.OK;
             } else if (!words.isEmpty()) {
                 code = runLine(words, console);

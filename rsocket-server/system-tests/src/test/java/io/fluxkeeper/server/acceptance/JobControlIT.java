@@ -81,10 +81,11 @@ class JobControlIT extends ShellScripts {
     @ValueSource(strings = {"INT", "USR1", "KILL", "STOP"})
     void noSignalLeavesTheJobRunningUnderTheNextHolder(String signal) throws Exception {
         client.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 6_000L)).block(DEADLINE);
-        ChildProcess lock = startScript("exec setsid fluxkeeper lead /l -- bash -c 'sh worker & wait'");
+        ChildProcess lock = startScript(
+                "exec setsid fluxkeeper lead /l -- bash -c 'set -m; (trap \"\" INT HUP; exec sh worker) & wait'");
         awaitWorker();
-        // Ctrl-C reaches the whole process group.
-        assertThat(run("kill", "-s", signal, "--", (signal.equals("INT") ? "-" : "") + lock.pid())
+        // Ctrl-C and `kill %1` reach the whole process group, which the worker has left.
+        assertThat(run("kill", "-s", signal, "--", (signal.equals("USR1") ? "" : "-") + lock.pid())
                         .code())
                 .isZero();
         nextHolder().get();

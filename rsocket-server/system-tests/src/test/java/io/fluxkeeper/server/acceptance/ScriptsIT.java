@@ -135,11 +135,11 @@ class ScriptsIT extends ShellScripts {
                 .contains("/app/secret and everything below it is left out", "the ACL of /app/shared");
         assertThat(script("fluxkeeper export --strict / > none").code()).isOne();
         assertThat(file("none")).isEmpty();
-        succeeds("fluxkeeper export --strict --acl --token-file $TOKEN / | grep /app/secret");
+        succeeds("fluxkeeper export --strict --token-file $TOKEN / | grep /app/secret.*sasl:anna");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fluxkeeper shell -e < moves", "(echo set -e; cat moves) | fluxkeeper shell"})
+    @ValueSource(strings = {"fluxkeeper shell -e < moves", "(echo set -euo pipefail; cat moves) | fluxkeeper shell"})
     void aShellScriptStopsAtTheFirstError(String command) throws Exception {
         put("/old", "precious");
         put("/new", "");
@@ -153,7 +153,8 @@ class ScriptsIT extends ShellScripts {
         write("puts", """
     put /j {"a":1}
     put /spaced [{"a b": "it's \\"c\\""}, 2]
-    put /escaped {\\"a\\":1}
+    put /escaped \\
+                 {\\"a\\":1}
     put /j {"a":2,}
     """);
         Result shell = script("fluxkeeper shell < puts");

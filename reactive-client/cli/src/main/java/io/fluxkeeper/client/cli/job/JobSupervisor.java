@@ -34,6 +34,9 @@ public final class JobSupervisor {
     private static final int NAMED_PROCESSES_MAX = 5;
     private static final long NEVER = Long.MAX_VALUE;
 
+    /** A second Ctrl-C within this time starts the grace period. */
+    private static final Duration REPEAT_WINDOW = Duration.ofSeconds(2);
+
     /** An application that calls the command line as a library keeps its signals and its orphans. */
     private static volatile boolean ownsProcess;
 
@@ -69,6 +72,7 @@ public final class JobSupervisor {
 
     // These times are measured by elapsed().
     private long scannedAt;
+    private long insistsUntil;
     private long exitedAt = NEVER;
     private long killAt = NEVER;
 
@@ -135,9 +139,10 @@ public final class JobSupervisor {
             List<ProcessHandle> running = running(job);
             if (!lost && isLost()) {
                 lost = true;
-                terminate(
-                        job,
-                        Collections.min(List.of(lossGraceMax, sessionLeft.get().dividedBy(2))));
+                Duration left = sessionLeft.get();
+                // With this much of the session left, the lock's znode was deleted, and the next job may be running.
+                boolean deleted = left.compareTo(lossGraceMax.multipliedBy(3)) > 0;
+                terminate(job, deleted ? Duration.ZERO : Collections.min(List.of(lossGraceMax, left.dividedBy(2))));
             }
             if (exitedAt != NEVER && hasEnded(running) || elapsed() >= killAt && !kill(job) && lost) {
                 break;
@@ -182,11 +187,11 @@ public final class JobSupervisor {
             return true;
         }
         if (running.stream().allMatch(ProcFiles::isDaemon)) {
-            notice("warning: a daemon continues without the lock: ", running);
+            notice("warning: a daemon continues without the lock: ", describe(running));
             return true;
         }
         if (elapsed() - exitedAt > SCAN_INTERVAL.toNanos()) {
-            notice("keeping the lock for background processes (see --leave-background): ", running);
+            notice("keeping the lock for background processes (see --leave-background): ", describe(running));
         }
         return false;
     }
@@ -202,12 +207,14 @@ public final class JobSupervisor {
 
     private void handle(String signal, Job job) {
         if (STOP_SIGNALS.containsKey(signal)) {
-            // The terminal has sent Ctrl-C to the job too, and many programs take a second one as an order to abort.
-            boolean typed =
-                    signal.equals("INT") && stopCode == null && ProcFiles.isInForeground(ProcessHandle.current());
+            // The terminal has sent Ctrl-C to the job too. An interactive program may handle it and go on.
+            boolean typed = signal.equals("INT")
+                    && elapsed() >= insistsUntil
+                    && ProcFiles.isInForeground(ProcessHandle.current());
+            insistsUntil = elapsed() + REPEAT_WINDOW.toNanos();
             stopCode = STOP_SIGNALS.get(signal);
             terminated |= signal.equals("TERM");
-            killAt = Math.min(killAt, elapsed() + rules.grace.toNanos());
+            killAt = typed ? killAt : Math.min(killAt, elapsed() + rules.grace.toNanos());
             Job.signal(
                     signal,
                     job.scan().stream()
@@ -230,10 +237,11 @@ public final class JobSupervisor {
     /** Sends SIGKILL. Returns false once that has had no effect for too long, as with another user's processes. */
     private boolean kill(Job job) {
         List<ProcessHandle> running = job.scan();
+        String names = describe(running);
         running.forEach(ProcessHandle::destroyForcibly);
         boolean hopeful = elapsed() - killAt < Job.KILL_WAIT_MAX.toNanos();
         if (!running.isEmpty()) {
-            notice(hopeful ? "killing what did not end in time: " : "warning: cannot kill ", running);
+            notice(hopeful ? "killing what did not end in time: " : "warning: cannot kill ", names);
         }
         return hopeful;
     }
@@ -251,18 +259,21 @@ public final class JobSupervisor {
     }
 
     private void notice(String text) {
-        notice(text, List.of());
+        notice(text, "");
     }
 
     /** Prints each kind of notice once. */
-    private void notice(String text, List<ProcessHandle> processes) {
+    private void notice(String text, String details) {
         if (noticed.add(text)) {
-            notices.accept(text
-                    + processes.stream()
-                            .limit(NAMED_PROCESSES_MAX)
-                            .map(process -> process.info().command().orElse("a process") + " (" + process.pid() + ")")
-                            .collect(Collectors.joining(", ")));
+            notices.accept(text + details);
         }
+    }
+
+    private static String describe(List<ProcessHandle> processes) {
+        return processes.stream()
+                .limit(NAMED_PROCESSES_MAX)
+                .map(process -> process.info().command().orElse("a process") + " (" + process.pid() + ")")
+                .collect(Collectors.joining(", "));
     }
 
     private long elapsed() {

@@ -9,10 +9,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A separate process that kills the job if this one is killed, or is suspended until its lease runs out. */
 final class Watchdog implements AutoCloseable {
     private static final int EXIT_FIRED = 3;
+
+    /** Ways to leave this process group, which `kill -9 %1` and `timeout` signal as a whole. macOS has no setsid. */
+    private static final List<List<String>> WRAPPERS =
+            List.of(List.of("setsid"), List.of("perl", "-e", "setpgrp; exec @ARGV"));
 
     private final Process process;
 
@@ -29,7 +34,21 @@ final class Watchdog implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         bash.environment().keySet().retainAll(Set.of("PATH"));
         bash.environment().put("SCRIPT", script);
-        process = bash.start();
+        process = startInOwnGroup(bash);
+    }
+
+    private static Process startInOwnGroup(ProcessBuilder bash) throws IOException {
+        List<String> command = bash.command();
+        for (List<String> wrapper : WRAPPERS) {
+            try {
+                return bash.command(Stream.concat(wrapper.stream(), command.stream())
+                                .toList())
+                        .start();
+            } catch (IOException notInstalled) {
+                // The next wrapper is tried, and finally none.
+            }
+        }
+        return bash.command(command).start();
     }
 
     /** Postpones the kill, and names the processes to kill then. */
