@@ -14,8 +14,10 @@ import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
@@ -57,6 +59,7 @@ final class MvStateStore implements StateStore {
     private final MVMap<String, byte[]> metaMap;
     private final StateFileCompactor compactor;
     private final PendingChanges pending = new PendingChanges();
+    private final List<SpoolingPin> readers = new ArrayList<>();
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
     private int pins;
     private boolean damageFound;
@@ -218,6 +221,8 @@ final class MvStateStore implements StateStore {
             long sizeBefore = next == null ? file.size() : -1;
             try {
                 pending.drainTo(this::put);
+                readers.removeIf(SpoolingPin::isClosed);
+                readers.forEach(reader -> reader.beforeCommit(store.getUnsavedMemory()));
                 if (pins == 0) { // compaction cannot free space while a version is pinned
                     compactor.beforeCommit();
                 }
@@ -295,7 +300,14 @@ final class MvStateStore implements StateStore {
 
     @Override
     public Pin pin() {
-        return new VersionPin(() -> {});
+        return spooling(new VersionPin(() -> {}));
+    }
+
+    private Pin spooling(Pin version) {
+        readers.removeIf(SpoolingPin::isClosed);
+        SpoolingPin reader = new SpoolingPin(version, files);
+        readers.add(reader);
+        return reader;
     }
 
     /**
@@ -308,7 +320,7 @@ final class MvStateStore implements StateStore {
             throw new DamagedStateException(
                     fileName + " has been deleted; the peer will recreate the file when it shuts down cleanly");
         }
-        Pin held = pin();
+        Pin held = new VersionPin(() -> {});
         MvStateStore second = start(files, fileName, peer, held::close, file.readOnly());
         try {
             second.meta = second.readMeta(Integer.MAX_VALUE);
@@ -316,10 +328,10 @@ final class MvStateStore implements StateStore {
                 throw new DamagedStateException(fileName + " on disk is at zxid " + second.meta.applied()
                         + ", but the last checkpoint was at zxid " + meta.applied());
             }
-            return second.new VersionPin(() -> {
+            return spooling(second.new VersionPin(() -> {
                 second.store.closeImmediately();
                 held.close();
-            });
+            }));
         } catch (IOException | RuntimeException unreadable) {
             second.close();
             throw readError(fileName, unreadable);
@@ -358,6 +370,7 @@ final class MvStateStore implements StateStore {
     public void close() throws IOException {
         try {
             store.closeImmediately();
+            readers.forEach(SpoolingPin::close);
         } finally {
             lock.close();
         }

@@ -34,6 +34,11 @@ final class StateFileNames {
         return free(RECEIVING_PREFIX + "0", taken);
     }
 
+    /** Names the copy of a {@link SpoolingPin}. The prefix makes every release delete it after a crash. */
+    static String freeSpool(Predicate<String> taken) {
+        return free(RECEIVING_PREFIX + "spool", taken);
+    }
+
     static String freeKept(String name, Predicate<String> taken) {
         return free(KEPT_PREFIX + name.substring(0, name.length() - SUFFIX.length()), taken);
     }

@@ -91,7 +91,7 @@ public interface StateStore extends AutoCloseable {
     interface Pin extends AutoCloseable {
         StateMeta meta();
 
-        /** Returns the state as lazily read chunks of about {@code chunkBytes} each. */
+        /** Returns the state as lazily read chunks of about {@code chunkBytes} each. Each chunk can be read once. */
         Iterator<StateChunk> chunks(int chunkBytes);
 
         @Override

@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.state.StateDigest;
 import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The disk usage of a state file under ongoing writes. */
 class StateFileSizeTest {
@@ -33,6 +38,30 @@ class StateFileSizeTest {
                 largest = Math.max(largest, fileBytes(store));
             }
             assertThat(largest).isLessThanOrEqualTo(3 * STATE_BYTES);
+        }
+    }
+
+    /** The reader takes one small chunk per checkpoint. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSlowReaderGetsItsCheckpointWithoutGrowingTheFile(boolean fromDisk) throws IOException {
+        try (StateStore store = filled()) {
+            StateDigest expected = new StateDigest();
+            expected.accept(store.read(StateTable.ZNODES, "", Integer.MAX_VALUE));
+            List<String> filesBefore = files.list();
+            try (StateStore.Pin pin = fromDisk ? store.pinOnDisk() : store.pin()) {
+                Iterator<StateChunk> chunks = pin.chunks(10_000);
+                StateDigest read = new StateDigest();
+                for (int commit = 0; commit < 50; commit++) {
+                    read.accept(chunks.next());
+                    overwrite(store, 100);
+                    store.commit();
+                    assertThat(fileBytes(store)).isLessThanOrEqualTo(3 * STATE_BYTES);
+                }
+                chunks.forEachRemaining(read::accept);
+                assertThat(read.value()).isEqualTo(expected.value());
+            }
+            assertThat(files.list()).isEqualTo(filesBefore);
         }
     }
 

@@ -26,8 +26,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * {@code /backup}: streams a consistent snapshot of the whole state. The store keeps the snapshot's version pinned
- * (protected from compaction) during the transfer, which makes the state file grow. Therefore only one backup runs at a
+ * {@code /backup}: streams a consistent snapshot of the whole state. The store keeps the snapshot during the transfer, which takes disk space. Therefore only one backup runs at a
  * time, for at most {@link #TIME_MAX}.
  */
 public final class BackupPage implements AdminEndpoint {

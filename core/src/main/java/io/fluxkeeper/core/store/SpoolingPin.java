@@ -1,0 +1,176 @@
+package io.fluxkeeper.core.store;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a reader take any time over a checkpoint. MVStore reuses no space while a version is pinned, so the state file would grow with every commit. Each commit therefore copies some of the unread rows to a temporary file, and the version is released once all are copied. Used only by the store thread.
+ */
+final class SpoolingPin implements StateStore.Pin {
+    /** How many bytes are copied per committed byte. The pin then ends before a quarter of the state is rewritten. */
+    private static final int COPIED_PER_COMMITTED_BYTE = 4;
+
+    /** Commits of this total size are tolerated without a copy. */
+    private static final long TOLERATED_BYTES = 256 << 10;
+
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    private final StateStore.Pin version;
+    private final FileSystemPort files;
+
+    private @Nullable Iterator<StateChunk> uncopied;
+    private long committedBytes;
+    private boolean released;
+    private boolean closed;
+
+    /** Damage that the copy has met. The reader gets it after the rows before it. */
+    private @Nullable UncheckedIOException damage;
+
+    /** A chunk that was taken from the version, but could not be written yet. */
+    private @Nullable StateChunk unwritten;
+
+    private FileSystemPort.@Nullable OpenFile spool;
+    private String spoolName = "";
+    private long readPosition;
+    private long writePosition;
+
+    SpoolingPin(StateStore.Pin version, FileSystemPort files) {
+        this.version = version;
+        this.files = files;
+    }
+
+    @Override
+    public StateMeta meta() {
+        return version.meta();
+    }
+
+    @Override
+    public Iterator<StateChunk> chunks(int chunkBytes) {
+        Iterator<StateChunk> rest = uncopied(chunkBytes);
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                if (closed) {
+                    throw new IllegalStateException("cannot read the checkpoint: its reader is already closed");
+                }
+                return readPosition < writePosition
+                        || unwritten != null
+                        || damage != null
+                        || !released && rest.hasNext();
+            }
+
+            @Override
+            public StateChunk next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                if (readPosition < writePosition) {
+                    return readCopy();
+                }
+                if (damage != null) {
+                    throw damage;
+                }
+                StateChunk chunk = unwritten == null ? rest.next() : unwritten;
+                unwritten = null;
+                return chunk;
+            }
+        };
+    }
+
+    private Iterator<StateChunk> uncopied(int chunkBytes) {
+        if (uncopied == null) {
+            uncopied = version.chunks(chunkBytes);
+        }
+        return uncopied;
+    }
+
+    /** Copies rows in proportion to the size of the coming commit. */
+    void beforeCommit(long bytes) {
+        committedBytes += bytes;
+        if (released || committedBytes <= TOLERATED_BYTES) {
+            return;
+        }
+        Iterator<StateChunk> rest = uncopied(CHUNK_BYTES);
+        try {
+            // The copy must not take the space that the commit and the journal need.
+            long end = writePosition + Math.min(COPIED_PER_COMMITTED_BYTE * bytes, files.freeBytes() / 2 - bytes);
+            while (unwritten != null || rest.hasNext()) {
+                if (writePosition >= end) {
+                    return;
+                }
+                unwritten = unwritten == null ? rest.next() : unwritten;
+                append(unwritten);
+                unwritten = null;
+            }
+        } catch (UncheckedIOException unreadable) {
+            damage = unreadable;
+        } catch (IOException notCopied) {
+            return; // the version stays pinned, and the next commit tries again
+        }
+        release();
+    }
+
+    private void append(StateChunk chunk) throws IOException {
+        if (spool == null) {
+            spoolName = StateFileNames.freeSpool(files.list()::contains);
+            spool = files.create(spoolName);
+        }
+        BinaryWriter encoded = ChunkCodec.write(chunk);
+        spool.write(writePosition, ByteBuffer.allocate(Integer.BYTES).putInt(0, encoded.size()));
+        spool.write(writePosition + Integer.BYTES, ByteBuffer.wrap(encoded.array(), 0, encoded.size()));
+        writePosition += Integer.BYTES + encoded.size();
+    }
+
+    private StateChunk readCopy() {
+        FileSystemPort.OpenFile file = Objects.requireNonNull(spool);
+        try {
+            int size = new BinaryReader(file.read(readPosition, Integer.BYTES)).readInt();
+            if (size < 0 || size > writePosition - readPosition) {
+                throw new MalformedBytesException("a chunk has an invalid size");
+            }
+            StateChunk chunk = ChunkCodec.read(new BinaryReader(file.read(readPosition + Integer.BYTES, size)));
+            if (!chunk.isIntact()) {
+                throw new MalformedBytesException("a chunk fails its checksum");
+            }
+            readPosition += Integer.BYTES + size;
+            return chunk;
+        } catch (IOException | MalformedBytesException unreadable) {
+            throw new UncheckedIOException(new IOException(
+                    "its temporary copy " + spoolName + " cannot be read: " + unreadable.getMessage(), unreadable));
+        }
+    }
+
+    private void release() {
+        released = true;
+        version.close();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        release();
+        FileSystemPort.OpenFile file = spool;
+        spool = null;
+        try {
+            if (file != null) {
+                file.close();
+                files.delete(spoolName);
+            }
+        } catch (IOException notDeleted) {
+            // The next start deletes the file.
+        }
+    }
+}
