@@ -222,7 +222,8 @@ final class MvStateStore implements StateStore {
             try {
                 pending.drainTo(this::put);
                 readers.removeIf(SpoolingPin::isClosed);
-                readers.forEach(reader -> reader.beforeCommit(store.getUnsavedMemory()));
+                readers.forEach(reader -> reader.beforeCommit(
+                        store.getUnsavedMemory(), file.usage().state()));
                 if (pins == 0) { // compaction cannot free space while a version is pinned
                     compactor.beforeCommit();
                 }
@@ -232,6 +233,11 @@ final class MvStateStore implements StateStore {
             }
             compactor.afterCommit(sizeBefore);
         }
+    }
+
+    @Override
+    public boolean idleStep() {
+        return readers.stream().anyMatch(reader -> reader.copy(1));
     }
 
     @Override

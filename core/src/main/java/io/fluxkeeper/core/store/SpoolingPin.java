@@ -13,16 +13,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a reader take any time over a checkpoint. MVStore reuses no space while a version is pinned, so the state file would grow with every commit. Each commit therefore copies some of the unread rows to a temporary file, and the version is released once all are copied. Used only by the store thread.
+ * Lets a reader take any time over a checkpoint. MVStore reuses no space while a version is pinned, so the state file would grow with every commit. Once commits begin, the unread rows are therefore copied to a temporary file, and the version is released once all are copied. Used only by the store thread.
  */
 final class SpoolingPin implements StateStore.Pin {
-    /** How many bytes are copied per committed byte. The pin then ends before a quarter of the state is rewritten. */
-    private static final int COPIED_PER_COMMITTED_BYTE = 4;
 
     /** Commits of this total size are tolerated without a copy. */
     private static final long TOLERATED_BYTES = 256 << 10;
 
     private static final int CHUNK_BYTES = 256 << 10;
+    private static final long FREE_BYTES_MIN = 64 << 20;
 
     private final StateStore.Pin version;
     private final FileSystemPort files;
@@ -93,19 +92,29 @@ final class SpoolingPin implements StateStore.Pin {
         return uncopied;
     }
 
-    /** Copies rows in proportion to the size of the coming commit. */
-    void beforeCommit(long bytes) {
+    /** Counts a commit. If the store has had too little idle time for the copy, the commit copies as much as it writes. */
+    void beforeCommit(long bytes, long stateBytes) {
         committedBytes += bytes;
+        if (committedBytes > stateBytes / 4) {
+            copy(bytes);
+        }
+    }
+
+    /** Copies at least this many bytes if a copy is due, and returns whether another call would copy more. */
+    boolean copy(long bytes) {
         if (released || committedBytes <= TOLERATED_BYTES) {
-            return;
+            return false;
         }
         Iterator<StateChunk> rest = uncopied(CHUNK_BYTES);
         try {
-            // The copy must not take the space that the commit and the journal need.
-            long end = writePosition + Math.min(COPIED_PER_COMMITTED_BYTE * bytes, files.freeBytes() / 2 - bytes);
+            // The copy must not take the space that commits and the journal need.
+            if (files.freeBytes() - bytes < FREE_BYTES_MIN) {
+                return false;
+            }
+            long end = writePosition + bytes;
             while (unwritten != null || rest.hasNext()) {
                 if (writePosition >= end) {
-                    return;
+                    return true;
                 }
                 unwritten = unwritten == null ? rest.next() : unwritten;
                 append(unwritten);
@@ -114,9 +123,10 @@ final class SpoolingPin implements StateStore.Pin {
         } catch (UncheckedIOException unreadable) {
             damage = unreadable;
         } catch (IOException notCopied) {
-            return; // the version stays pinned, and the next commit tries again
+            return false; // the version stays pinned, and a later call tries again
         }
         release();
+        return false;
     }
 
     private void append(StateChunk chunk) throws IOException {

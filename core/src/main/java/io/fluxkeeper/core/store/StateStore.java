@@ -51,6 +51,11 @@ public interface StateStore extends AutoCloseable {
         return false;
     }
 
+    /** Performs one short step of work that would otherwise slow down a later commit. Returns whether more steps remain. */
+    default boolean idleStep() {
+        return false;
+    }
+
     /** Protects the last checkpoint from being overwritten until the returned pin is closed. */
     Pin pin() throws IOException;
 

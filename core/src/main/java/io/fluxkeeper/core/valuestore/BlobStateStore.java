@@ -140,6 +140,11 @@ final class BlobStateStore implements StateStore {
     }
 
     @Override
+    public boolean idleStep() {
+        return rows.idleStep();
+    }
+
+    @Override
     public boolean needsCompaction() {
         return rows.needsCompaction();
     }

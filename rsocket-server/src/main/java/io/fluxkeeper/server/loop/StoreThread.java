@@ -219,7 +219,11 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 compact(); // compaction must progress even if the queue never empties
             }
             releaseBackPressure();
-            return killed ? WorkerThread.UNTIL_WOKEN : parkNanos();
+            if (killed) {
+                return WorkerThread.UNTIL_WOKEN;
+            }
+            long rest = parkNanos();
+            return store.idleStep() ? 0 : rest;
         } catch (IOException | RuntimeException | Error broken) {
             failed = true; // after this the store must not be written again
             throw broken;
