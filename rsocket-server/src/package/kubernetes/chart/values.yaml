@@ -1,6 +1,10 @@
 # The number of peers. To change it later, follow "Scale" in the manual's kubernetes.md.
 replicas: 3
 
+# Replaces the release's name in the names of all resources. In a subchart, use "{{ .Release.Name }}-fluxkeeper".
+# It cannot be changed after installation.
+fullnameOverride: ""
+
 # Built from the archive's Containerfile. The tag defaults to the chart's version.
 image:
   repository: fluxkeeper
@@ -20,6 +24,7 @@ storage:
   className: ""
 
 # More keys of the peer's configuration file, nested, such as {access: {required: user, super: ["user:anna"]}}.
+# Quote passwords: Helm reads 0123 as the number 83, and yes as true.
 config: {}
 # Keep this longer than config.shutdownTimeout: a stopping leader first transfers leadership.
 terminationGracePeriodSeconds: 30

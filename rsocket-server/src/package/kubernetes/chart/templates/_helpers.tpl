@@ -1,19 +1,48 @@
-{{/* The domain of the pods' DNS names. */}}
-{{- define "fluxkeeper.domain" -}}
-{{ .Release.Name }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{/* The name of the Service and the StatefulSet, and the prefix of all other names. */}}
+{{- define "fluxkeeper.name" -}}
+{{ tpl (.Values.fullnameOverride | default .Release.Name) . }}
 {{- end }}
 
-{{/* Selects the peers' pods and volumes. */}}
+{{/* The domain of the pods' DNS names. */}}
+{{- define "fluxkeeper.domain" -}}
+{{ include "fluxkeeper.name" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* Selects only the peers, even if the pods of a parent chart have the same "app". */}}
+{{- define "fluxkeeper.podLabels" -}}
+{app: {{ include "fluxkeeper.name" . | quote }}, ensemble: {{ include "fluxkeeper.name" . | quote }}}
+{{- end }}
+
+{{/* The StatefulSet's selector, which also labels its volumes. Kubernetes does not allow changing it. */}}
 {{- define "fluxkeeper.selector" -}}
-{app: {{ .Release.Name | quote }}}
+{app: {{ include "fluxkeeper.name" . | quote }}}
 {{- end }}
 
 {{- define "fluxkeeper.labels" -}}
 {app.kubernetes.io/name: fluxkeeper, app.kubernetes.io/instance: {{ .Release.Name | quote }}}
 {{- end }}
 
+{{/* Removes nulls from a map, in place. Null unsets a value, but Helm removes it only if the chart has a default. */}}
+{{- define "fluxkeeper.removeNulls" -}}
+{{- range $key, $value := . }}
+  {{- if kindIs "invalid" $value }}
+    {{- $_ := unset $ $key }}
+  {{- else if kindIs "map" $value }}
+    {{- include "fluxkeeper.removeNulls" $value }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The value "config" without nulls, as YAML. */}}
+{{- define "fluxkeeper.userConfig" -}}
+{{- $config := .Values.config | default dict | deepCopy }}
+{{- include "fluxkeeper.removeNulls" $config }}
+{{- toYaml $config }}
+{{- end }}
+
 {{/* The peer's configuration without the members, so that scaling restarts no pod. */}}
 {{- define "fluxkeeper.config" -}}
+{{- $config := include "fluxkeeper.userConfig" . | fromYaml }}
 {{- /* The peer binds all addresses, because its DNS name may still point to the previous pod. */}}
 {{- $own := dict "id" "${PEER}" "data" "/data/peer" "client" "0.0.0.0:7400" "peer" "0.0.0.0:7500" "admin" "0.0.0.0:7600" }}
 {{- if .Values.zookeeper.enabled }}
@@ -24,9 +53,9 @@
   {{- $_ := set $own "tls" (merge $files (pick .Values.tls "clients" "peers")) }}
 {{- end }}
 {{- if .Values.backup.tokenSecretName }}
-  {{- $_ := set $own "access" (dict "super" (append (dig "access" "super" list .Values.config) "user:backup" | uniq)) }}
+  {{- $_ := set $own "access" (dict "super" (append (dig "access" "super" list $config) "user:backup" | uniq)) }}
 {{- end }}
-{{- mergeOverwrite (dict "log" (dict "format" "json")) (deepCopy .Values.config) $own | toYaml }}
+{{- mergeOverwrite (dict "log" (dict "format" "json")) $config $own | toYaml }}
 {{- end }}
 
 {{- define "fluxkeeper.claim" -}}
@@ -64,9 +93,9 @@ securityContext:
 
 {{- define "fluxkeeper.env" -}}
 {{- $memory := printf "-Xmx%dm -XX:MaxDirectMemorySize=%dm" (div .Values.memoryMiB 2) (div .Values.memoryMiB 4) -}}
-- {name: RELEASE, value: {{ quote .Release.Name }}}
+- {name: RELEASE, value: {{ include "fluxkeeper.name" . | quote }}}
 - {name: DOMAIN, value: {{ include "fluxkeeper.domain" . }}}
-- {name: FLUXKEEPER_SERVER_OPTS, value: {{ print $memory " " .Values.jvmOptions | trim | quote }}}
+- {name: FLUXKEEPER_SERVER_OPTS, value: {{ print $memory " " (.Values.jvmOptions | default "") | trim | quote }}}
 {{- if .Values.tls.secretName }}
 - {name: FLUXKEEPER_CA, value: /tls/ca.crt}
 {{- end }}
@@ -82,7 +111,7 @@ securityContext:
 
 {{- define "fluxkeeper.volumes" -}}
 - name: configuration
-  configMap: {name: {{ quote .Release.Name }}, defaultMode: 0555}
+  configMap: {name: {{ include "fluxkeeper.name" . | quote }}, defaultMode: 0555}
 - name: temporary
   emptyDir: {}
 {{- end }}

@@ -2,7 +2,7 @@
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: "{{ .Release.Name }}-backup"
+  name: "{{ include "fluxkeeper.name" . }}-backup"
   labels: {{ include "fluxkeeper.labels" . }}
 spec:
   schedule: {{ quote .Values.backup.schedule }}
@@ -13,7 +13,7 @@ spec:
       activeDeadlineSeconds: 7200
       template:
         metadata:
-          labels: {app: {{ .Release.Name }}-backup}
+          labels: {app: {{ include "fluxkeeper.name" . }}-backup}
         spec:
           {{- include "fluxkeeper.pod" . | nindent 10 }}
           restartPolicy: Never

@@ -1,8 +1,16 @@
 {{- /* Rejects mistakes that the schema cannot explain or see. Without a cluster, lookup finds nothing. */}}
-{{- $name := .Release.Name }}
-{{- $config := .Values.config }}
+{{- $name := include "fluxkeeper.name" . }}
+{{- $config := include "fluxkeeper.userConfig" . | fromYaml }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" $name) }}
-  {{- fail "the release name must start with a letter and have at most 45 letters, digits and dashes" }}
+  {{- fail "fullnameOverride, or else the release name, must start with a letter and have at most 45 letters, digits and dashes" }}
+{{- end }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+  {{- $labels := .metadata.labels | default dict }}
+  {{- $sameRelease := and (eq (get $labels "app.kubernetes.io/name") "fluxkeeper") (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) }}
+  {{- $sameChart := eq (dig "annotations" "fluxkeeper.io/chart" $.Chart.Name .metadata) $.Chart.Name }}
+  {{- if and $sameRelease $sameChart (ne .metadata.name $name) }}
+    {{- fail (printf "fullnameOverride must stay %s: under another name, the peers would start with empty volumes" .metadata.name) }}
+  {{- end }}
 {{- end }}
 
 {{- range list "id" "ensemble" "data" "client" "peer" "admin" "acceptLoss" "found" "zookeeper.clientPort" "tls.certificate" "tls.key" "tls.ca" "tls.clients" "tls.peers" }}
@@ -16,7 +24,7 @@
     {{- fail (printf "config.zookeeper.%s must not be set: ZooKeeper clients use port 2181, with TLS if tls.secretName is set" .) }}
   {{- end }}
 {{- end }}
-{{- if regexMatch "-Xm[sx]|(Max|Initial)HeapSize|MaxRAM|MaxDirectMemorySize" .Values.jvmOptions }}
+{{- if regexMatch "-Xm[sx]|(Max|Initial)HeapSize|MaxRAM|MaxDirectMemorySize" (.Values.jvmOptions | default "") }}
   {{- fail "jvmOptions must not size the memory: set memoryMiB, which also sets the container's limit" }}
 {{- end }}
 {{- if regexMatch `^([0-9]{1,3}([.][0-9]*)?M|0?[.][0-9]*G)` .Values.storage.size }}

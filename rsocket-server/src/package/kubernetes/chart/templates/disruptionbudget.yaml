@@ -1,9 +1,9 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: "{{ .Release.Name }}"
+  name: "{{ include "fluxkeeper.name" . }}"
   labels: {{ include "fluxkeeper.labels" . }}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{ include "fluxkeeper.selector" . }}
+    matchLabels: {{ include "fluxkeeper.podLabels" . }}

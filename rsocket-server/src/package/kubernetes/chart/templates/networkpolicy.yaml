@@ -2,22 +2,22 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: "{{ .Release.Name }}"
+  name: "{{ include "fluxkeeper.name" . }}"
   labels: {{ include "fluxkeeper.labels" . }}
 spec:
   podSelector:
-    matchLabels: {{ include "fluxkeeper.selector" . }}
+    matchLabels: {{ include "fluxkeeper.podLabels" . }}
   policyTypes: [Ingress]
   # No rule may have an empty "from", which would admit everybody.
   ingress:
     - ports: [{port: 7500}, {port: 7400}]
       from:
         - podSelector:
-            matchLabels: {{ include "fluxkeeper.selector" . }}
+            matchLabels: {{ include "fluxkeeper.podLabels" . }}
     - ports: [{port: 7600}]
       from:
         - podSelector:
-            matchLabels: {app: {{ .Release.Name }}-backup}
+            matchLabels: {app: {{ include "fluxkeeper.name" . }}-backup}
         {{- range .Values.networkPolicy.admin }}
         - {{ toJson . }}
         {{- end }}
@@ -28,7 +28,7 @@ spec:
         {{- if $.Values.zookeeper.enabled }}
         - port: 2181
         {{- end }}
-        {{- with int $.Values.config.webSocketPort }}
+        {{- with int ($.Values.config).webSocketPort }}
         - port: {{ . }}
         {{- end }}
     {{- end }}

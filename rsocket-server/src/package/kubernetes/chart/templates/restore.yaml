@@ -3,7 +3,7 @@
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: data-{{ .Release.Name }}-1
+  name: data-{{ include "fluxkeeper.name" . }}-1
   labels: {{ include "fluxkeeper.selector" . }}
   annotations:
     helm.sh/resource-policy: keep
@@ -15,7 +15,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: "{{ .Release.Name }}-restore"
+  name: "{{ include "fluxkeeper.name" . }}-restore"
   labels: {{ include "fluxkeeper.labels" . }}
 spec:
   # A restore needs an empty volume, so a second attempt would only hide the first error.
@@ -36,7 +36,7 @@ spec:
       volumes:
         {{- include "fluxkeeper.peerVolumes" . | nindent 8 }}
         - name: data
-          persistentVolumeClaim: {claimName: data-{{ .Release.Name }}-1}
+          persistentVolumeClaim: {claimName: data-{{ include "fluxkeeper.name" . }}-1}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote .Values.backup.claimName }}}
 {{- end }}

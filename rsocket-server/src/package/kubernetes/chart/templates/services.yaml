@@ -2,10 +2,10 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: "{{ .Release.Name }}"
+  name: "{{ include "fluxkeeper.name" . }}"
   labels: {{ include "fluxkeeper.labels" . }}
 spec:
-  selector: {{ include "fluxkeeper.selector" . }}
+  selector: {{ include "fluxkeeper.podLabels" . }}
   ports:
     - {name: clients, port: 7400}
     {{- if .Values.zookeeper.enabled }}
@@ -16,12 +16,12 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: "{{ .Release.Name }}-peers"
+  name: "{{ include "fluxkeeper.name" . }}-peers"
   labels: {{ include "fluxkeeper.labels" . }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{ include "fluxkeeper.selector" . }}
+  selector: {{ include "fluxkeeper.podLabels" . }}
   ports:
     - {name: clients, port: 7400}
     - {name: peers, port: 7500}

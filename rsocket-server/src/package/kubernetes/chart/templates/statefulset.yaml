@@ -1,10 +1,12 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: "{{ .Release.Name }}"
+  name: "{{ include "fluxkeeper.name" . }}"
   labels: {{ include "fluxkeeper.labels" . }}
+  # The alias of a subchart, which distinguishes the ensembles of one release.
+  annotations: {fluxkeeper.io/chart: {{ quote .Chart.Name }}}
 spec:
-  serviceName: {{ .Release.Name }}-peers
+  serviceName: {{ include "fluxkeeper.name" . }}-peers
   replicas: {{ if .Values.restore }}0{{ else }}{{ .Values.replicas }}{{ end }}
   ordinals: {start: 1}
   # With ordered startup, the first pod would wait for a quorum forever.
@@ -14,10 +16,10 @@ spec:
   template:
     metadata:
       # The alert rules group peers by "ensemble".
-      labels: {app: {{ quote .Release.Name }}, ensemble: {{ quote .Release.Name }}}
+      labels: {{ include "fluxkeeper.podLabels" . }}
       annotations:
         checksum/config: {{ include "fluxkeeper.config" . | sha256sum | quote }}
-        {{- merge (dict) .Values.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7600") | toYaml | nindent 8 }}
+        {{- merge (dict) (.Values.podAnnotations | default dict) (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7600") | toYaml | nindent 8 }}
     spec:
       {{- include "fluxkeeper.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
@@ -28,7 +30,7 @@ spec:
           maxSkew: 1
           nodeTaintsPolicy: Honor
           labelSelector:
-            matchLabels: {{ include "fluxkeeper.selector" $ }}
+            matchLabels: {{ include "fluxkeeper.podLabels" $ }}
         {{- end }}
       containers:
         - name: peer

@@ -2,7 +2,11 @@ package io.fluxkeeper.server.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.server.config.ConfigText;
+import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.kubernetes.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,6 +48,7 @@ class HelmChartIT extends Installation {
             strings = {
                 "replicas=3",
                 "replicas=1,zookeeper.enabled=false,networkPolicy.enabled=false",
+                "config=null,podAnnotations=null,jvmOptions=null",
                 EVERYTHING,
                 EVERYTHING + ",restore=file"
             })
@@ -62,6 +67,11 @@ class HelmChartIT extends Installation {
             jvmOptions=-Xms2g                           | set memoryMiB
             storage.size=100Mi                          | storage.size must be at least
             image.repository=registry:5000/fk:0.5.0     | set image.tag
+            replicas=null                               | replicas
+            memoryMiB=null                              | memoryMiB
+            backup.keep=null                            | keep
+            tls.secretName=tls,tls.peers=null           | peers
+            fullnameOverride=Shop                       | must start with a letter
             cpu=2cores                                  | cpu
             backup.schedule=daily                       | schedule
             config.acceptLoss=true                      | config.acceptLoss must not be set
@@ -139,6 +149,101 @@ class HelmChartIT extends Installation {
                 .replace(' ', ':');
 
         assertThat(cluster.run(template("replicas=3"))).contains("image: \"" + version + "\"");
+    }
+
+    /** Helm reads YAML 1.1, in which these words are booleans. */
+    @Test
+    void thePeerAcceptsOnAndOffFromAValuesFile() throws IOException {
+        ServerConfig config = peerConfig("""
+                config:
+                  audit: on
+                  webSocketPort: off
+                  zookeeper: {words: off, advertised: off, clientPortTls: off}
+                """);
+
+        assertThat(config.audit().on()).isTrue();
+        assertThat(config.webSocket()).isNull();
+        assertThat(config.zooKeeperWords()).isEmpty();
+    }
+
+    /** Helm holds a file's numbers as floats, and null is its way to unset a value. */
+    @Test
+    void numbersReachThePeerUnchangedAndNullsDoNot() throws IOException {
+        ServerConfig config = peerConfig("""
+                config:
+                  limits: {connectionsMax: 0, connectionsPerAddressMax: 1000000, watchBytesMax: 10000000000}
+                  shutdownTimeout: null
+                  replica: {readWait: null}
+                  log:
+                  access:
+                """);
+
+        assertThat(config.connectionsMax()).isZero();
+        assertThat(config.connectionsPerAddressMax()).isEqualTo(1_000_000);
+        assertThat(config.watchBytesMax()).isEqualTo(10_000_000_000L);
+        assertThat(config.shutdownTimeout()).hasSeconds(10);
+        assertThat(config.audit().json()).isTrue();
+    }
+
+    @Test
+    void worksAsAConditionalSubchartUnderItsOwnName() throws IOException {
+        String parent = parentChart();
+
+        assertThat(cluster.run("helm template shop " + parent + " --set locks.enabled=false,jobs.enabled=false"))
+                .isBlank();
+        assertThat(cluster.run("helm template shop " + parent + " --set jobs.enabled=false,locks.backup.claimName=b,"
+                        + "locks.backup.tokenSecretName=t,locks.tls.secretName=t,locks.podMonitor.enabled=true"))
+                .contains("shop-locks-1.shop-locks-peers.default")
+                .doesNotContainPattern("(?<!instance: \")shop(?!-locks)");
+    }
+
+    @Test
+    void aReleaseCanGainAnEnsembleButNotRenameOne() throws IOException {
+        String upgrade = "helm upgrade --install shop " + parentChart();
+        cluster.run(upgrade + " --set jobs.enabled=false");
+        cluster.run(upgrade + " --set jobs.enabled=true");
+
+        assertThat(cluster.refusal(upgrade + " --set locks.fullnameOverride=other"))
+                .contains("fullnameOverride must stay shop-locks");
+    }
+
+    /** A parent chart's pods often have the label {@code app: RELEASE} too. */
+    @Test
+    void servicesAndPoliciesSelectOnlyPeers() {
+        String selected = cluster.run("""
+                helm template a kubernetes/chart -s templates/services.yaml -s templates/networkpolicy.yaml -s templates/disruptionbudget.yaml |
+                  kubectl create --dry-run=server -f - -o jsonpath='{.spec..ensemble};'
+                """);
+
+        assertThat(selected).isEqualTo("a;a;a a;a;");
+    }
+
+    private String parentChart() throws IOException {
+        Files.writeString(directory.resolve("Chart.yaml"), """
+                apiVersion: v2
+                name: parent
+                version: 1.0.0
+                dependencies:
+                  - {name: fluxkeeper, version: "*", alias: locks, condition: locks.enabled}
+                  - {name: fluxkeeper, version: "*", alias: jobs, condition: jobs.enabled}
+                """);
+        Files.writeString(directory.resolve("values.yaml"), """
+                global: {region: north}
+                locks: {enabled: true, fullnameOverride: "{{ .Release.Name }}-locks"}
+                jobs: {enabled: true, fullnameOverride: jobs}
+                """);
+        cluster.run("cp -r kubernetes/chart "
+                + Files.createDirectory(directory.resolve("charts")).resolve("fluxkeeper"));
+        return directory.toString();
+    }
+
+    /** The configuration that peer 1 reads, given this values file. */
+    private ServerConfig peerConfig(String values) throws IOException {
+        String yaml = cluster.run("helm template a kubernetes/chart -s templates/configmap.yaml -f "
+                + Files.writeString(directory.resolve("values.yaml"), values)
+                + " | kubectl create --dry-run=server -f - -o jsonpath='{.data.peer\\.yaml}'");
+        return ServerConfig.of(
+                ConfigText.ofFile(Files.writeString(directory.resolve("peer.yaml"), yaml.replace("${PEER}", "1"))));
     }
 
     private static String template(String values) {
