@@ -31,6 +31,11 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>src/package/bin/container-entrypoint</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>src/package/Containerfile</source>
     </file>
     <file>
