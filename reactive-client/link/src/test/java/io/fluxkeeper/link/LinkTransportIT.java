@@ -26,7 +26,7 @@ class LinkTransportIT {
 
     private final LoopResources loops = LoopResources.create("test-dial", 1, true);
     private final EventLoop loop = loops.onClient(true).next();
-    private final SilentAddress silent = new SilentAddress("127.0.0.2", 0);
+    private final SilentAddress silent = new SilentAddress();
     private ServerSocket alive;
 
     @BeforeEach
@@ -59,11 +59,11 @@ class LinkTransportIT {
     }
 
     private InetSocketAddress silent() {
-        return new InetSocketAddress("127.0.0.2", silent.port());
+        return new InetSocketAddress("127.0.0.1", silent.port());
     }
 
     private InetSocketAddress refusing() throws IOException {
-        try (ServerSocket gone = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.3"))) {
+        try (ServerSocket gone = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             return new InetSocketAddress(gone.getInetAddress(), gone.getLocalPort());
         }
     }

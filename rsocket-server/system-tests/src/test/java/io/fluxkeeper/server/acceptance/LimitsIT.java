@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.jdi.ThreadReference;
+import io.fluxkeeper.core.loopback.LoopbackAliases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,7 @@ class LimitsIT extends Installation {
         List<Boolean> served = new ArrayList<>();
 
         for (String from : List.of("127.0.0.2", "127.0.0.2", "127.0.0.2", "127.0.0.3", "127.0.0.4")) {
+            LoopbackAliases.assume(from);
             try {
                 clients.add(ApiClient.connect(from, peer.clientPort));
                 served.add(clients.get(clients.size() - 1)

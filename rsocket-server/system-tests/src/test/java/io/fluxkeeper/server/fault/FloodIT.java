@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.loopback.LoopbackAliases;
 import io.fluxkeeper.core.protocol.Routes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -227,7 +228,8 @@ class FloodIT {
                 FloodConnection next =
                         new FloodConnection(new FloodOverRSocket(FloodOverRSocket.Transport.PIPELINE), idle, true);
                 connections.add(next);
-                admitted = next.open("127.0.0." + (2 + connections.size() / CONNECTIONS_PER_ADDRESS), peer().tcpPort());
+                String from = "127.0.0." + (2 + connections.size() / CONNECTIONS_PER_ADDRESS);
+                admitted = next.open(LoopbackAliases.assume(from), peer().tcpPort());
             }
             assertThat(connections.size())
                     .as("connections until one was refused")

@@ -173,8 +173,15 @@ final class ServerProcess {
         process.signal("CONT");
     }
 
-    /** Returns the state letter that follows the name in /proc/PID/stat. */
+    /** Returns the state letter that follows the name in /proc/PID/stat. macOS has no /proc. */
     private char procState() throws IOException {
+        if (Files.notExists(Path.of("/proc/self"))) {
+            return Launcher.command("ps", "-o", "state=", "-p", process.pid())
+                    .run()
+                    .output()
+                    .strip()
+                    .charAt(0);
+        }
         String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
         return stat.charAt(stat.lastIndexOf(')') + 2);
     }

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.peer;
 import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.loopback.LoopbackAliases;
 import io.fluxkeeper.core.loopback.SilentAddress;
 import io.fluxkeeper.link.HostsFile;
 import java.net.InetSocketAddress;
@@ -40,7 +41,9 @@ class PeerHeartbeatTest {
 
     @AfterEach
     void closePeers() {
-        two.close();
+        if (two != null) {
+            two.close();
+        }
         one.close();
     }
 
@@ -75,7 +78,7 @@ class PeerHeartbeatTest {
     void peerIsReachedAlthoughOneOfItsTwoAddressesIsUnresponsive(@TempDir Path directory) throws Exception {
         one.start(addresses);
         int port = addresses.get(1).getPort();
-        try (SilentAddress silent = new SilentAddress("127.0.0.2", port)) {
+        try (SilentAddress silent = new SilentAddress(LoopbackAliases.assume("127.0.0.2"), port)) {
             known(directory, "127.0.0.2 peer-1\n127.0.0.1 peer-1\n", port);
             startTwo();
             await().until(() -> two.mailbox.upLink(1) != 0);
@@ -86,7 +89,7 @@ class PeerHeartbeatTest {
     void aPeerThatHasMovedIsFoundByTheHostsFile(@TempDir Path directory) throws Exception {
         one.start(addresses);
         int port = addresses.get(1).getPort();
-        known(directory, "127.0.0.2 peer-1\n", port);
+        known(directory, "::1 peer-1\n", port);
         startTwo();
         await().until(() -> two.dials(1) > 2);
         assertThat(two.mailbox.upLink(1)).isZero();
