@@ -47,6 +47,8 @@
     <awaitility.version>4.4.0</awaitility.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <archunit.version>1.5.1</archunit.version>
+    <!-- The last release line that runs on Java 17. -->
+    <lucene.version>9.12.3</lucene.version>
     <blockhound.version>1.0.18.RELEASE</blockhound.version>
     <!-- The tests compare the ZooKeeper port with a real server of the release line whose protocol the port
          implements. -->
@@ -65,6 +67,7 @@
     <nullaway.version>0.14.4</nullaway.version>
 
     <!-- The newest plugin versions that run on Maven 3.8. -->
+    <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
@@ -83,6 +86,7 @@
     <buildnumber-maven-plugin.version>3.3.1</buildnumber-maven-plugin.version>
     <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
+    <moditect-maven-plugin.version>1.3.0.Final</moditect-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
     <!-- The profile "lint" switches these checks on. Until then, javac gets an option that it accepts and ignores. -->
@@ -372,6 +376,23 @@
           </exclusion>
         </exclusions>
       </dependency>
+      <!-- Only for the file system wrappers on which WindowsFileSystem is built. -->
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-test-framework</artifactId>
+        <version>${lucene.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-core</artifactId>
+        <version>${lucene.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
@@ -419,6 +440,12 @@
     <dependency>
       <groupId>io.projectreactor.tools</groupId>
       <artifactId>blockhound-junit-platform</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- A build that stops before "package" tests against the core's classes, in which MVStore is not relocated yet. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2-mvstore</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -525,6 +552,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.forkSecondsMax}</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -545,6 +573,7 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
+            <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.forkSecondsMax}</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -554,6 +583,53 @@
                 <goal>integration-test</goal>
                 <goal>verify</goal>
               </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- For libraries: publishes Gradle Module Metadata. The stylesheet says why. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>${maven-antrun-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>gradle-metadata</id>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <target>
+                  <property name="published" value="${project.build.directory}/published-pom.xml" />
+                  <property name="metadata" value="${project.build.directory}/module.json" />
+                  <xslt force="true" in="${published}" out="${metadata}" style="${maven.multiModuleProjectDirectory}/.mvn/gradle-metadata.xsl" />
+                  <attachartifact file="${metadata}" type="module" />
+                  <!-- Gradle looks for the metadata only if the POM has this comment. -->
+                  <replace encoding="UTF-8" file="${published}" token="&lt;/modelVersion&gt;" value="&lt;/modelVersion&gt;&lt;!-- do_not_remove: published-with-gradle-metadata --&gt;" />
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- For libraries: adds a module descriptor, without which Java does not load the modules of Jackson, Netty and
+             SLF4J. It is added after compiling, because the tests share packages across jars. -->
+        <plugin>
+          <groupId>org.moditect</groupId>
+          <artifactId>moditect-maven-plugin</artifactId>
+          <version>${moditect-maven-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>module-descriptor</id>
+              <goals>
+                <goal>add-module-info</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <overwriteExistingFiles>true</overwriteExistingFiles>
+                <module>
+                  <moduleInfoFile>src/moditect/module-info.java</moduleInfoFile>
+                </module>
+              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -628,6 +704,8 @@
                     <exclude>io.netty:netty-codec-*-quic</exclude>
                     <exclude>io.netty:netty-resolver-dns-*-macos</exclude>
                     <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>
+                    <!-- The core's jar contains a relocated copy. -->
+                    <exclude>com.h2database:h2-mvstore</exclude>
                   </excludes>
                 </artifactSet>
                 <filters>

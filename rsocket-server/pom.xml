@@ -30,6 +30,13 @@
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-link</artifactId>
     </dependency>
+    <!-- The core's jar contains a relocated copy. Declared for the list of licences, and for running from an IDE. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2-mvstore</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- The admin endpoints use the client to query other peers. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
@@ -176,6 +183,17 @@
       <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For WindowsFileSystem. -->
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-test-framework</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-core</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -275,6 +293,14 @@
             <phase>package</phase>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

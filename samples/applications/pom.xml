@@ -61,6 +61,7 @@
           <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
           <!-- Listed here so that these artifacts are downloaded only once, not in every build. -->
           <extraArtifacts>
+            <extraArtifact>com.h2database:h2:2.3.232:jar</extraArtifact>
             <extraArtifact>io.netty:netty-bom:4.1.142.Final:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-dependencies:${spring-boot.version}:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-starter-webflux:${spring-boot.version}:jar</extraArtifact>
@@ -68,10 +69,18 @@
             <extraArtifact>org.springframework.boot:spring-boot-dependencies:${spring-boot-4.version}:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-starter-webflux:${spring-boot-4.version}:jar</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-starter-rsocket:${spring-boot-4.version}:jar</extraArtifact>
+            <!-- Gradle's metadata. Unlike "mvn install", this plugin leaves out the attachments of dependencies. -->
+            <extraArtifact>io.fluxkeeper:fluxkeeper-api:${project.version}:module</extraArtifact>
+            <extraArtifact>io.fluxkeeper:fluxkeeper-core:${project.version}:module</extraArtifact>
+            <extraArtifact>io.fluxkeeper:fluxkeeper-link:${project.version}:module</extraArtifact>
+            <extraArtifact>io.fluxkeeper:fluxkeeper-client:${project.version}:module</extraArtifact>
+            <extraArtifact>io.fluxkeeper:fluxkeeper-server:${project.version}:module</extraArtifact>
+            <extraArtifact>io.fluxkeeper:fluxkeeper-spring-boot-starter:${project.version}:module</extraArtifact>
           </extraArtifacts>
           <projectsDirectory>${project.basedir}</projectsDirectory>
           <pomIncludes>
             <pomInclude>plain/pom.xml</pomInclude>
+            <pomInclude>embedded/pom.xml</pomInclude>
             <pomInclude>netty-4.1/pom.xml</pomInclude>
             <pomInclude>spring-boot/pom.xml</pomInclude>
             <pomInclude>starter-boot-*/pom.xml</pomInclude>
@@ -107,6 +116,7 @@
             <includes>
               <include>src/test/java/**/*.java</include>
               <include>plain/src/main/java/**/*.java</include>
+              <include>embedded/src/main/java/**/*.java</include>
               <include>spring-boot/src/main/java/**/*.java</include>
               <include>starter-boot-3/src/main/java/**/*.java</include>
             </includes>
@@ -115,6 +125,7 @@
             <includes>
               <include>pom.xml</include>
               <include>plain/pom.xml</include>
+              <include>embedded/pom.xml</include>
               <include>netty-4.1/pom.xml</include>
               <include>spring-boot/pom.xml</include>
               <include>starter-boot-*/pom.xml</include>

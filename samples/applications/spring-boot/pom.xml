@@ -26,6 +26,11 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Comes first, and contains another version of the storage library that the peers use. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ final class FreePorts {
     /** @throws IOException if there are not enough free ports */
     static List<Integer> allocate(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
-        RandomGenerator random = RandomGenerator.getDefault();
+        RandomGenerator random = new SplittableRandom(); // the default needs jdk.random, which some runtimes lack
         int block = claimBlock();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == TRIES) {

@@ -132,5 +132,8 @@ class ArchitectureTest {
             .doNotHaveSimpleName("PeerAssembly")
             .should()
             .dependOnClassesThat(resideInAnyPackage(
-                    "io.fluxkeeper.core.consensus.zab..", "io.fluxkeeper.core.consensus.paxos..", "org.h2.."));
+                    "io.fluxkeeper.core.consensus.zab..",
+                    "io.fluxkeeper.core.consensus.paxos..",
+                    "org.h2..",
+                    "io.fluxkeeper.shaded.."));
 }

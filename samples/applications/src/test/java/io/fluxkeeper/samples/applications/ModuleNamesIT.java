@@ -35,6 +35,14 @@ class ModuleNamesIT {
                     .next()
                     .descriptor();
             assertThat(module.name()).isEqualTo(library.getValue());
+            if (!module.isAutomatic()) {
+                assertThat(module.packages())
+                        .filteredOn(name -> name.startsWith("io."))
+                        .as("packages to export in %s/src/moditect", library.getKey())
+                        .isSubsetOf(module.exports().stream()
+                                .map(ModuleDescriptor.Exports::source)
+                                .toList());
+            }
             packages.addAll(module.packages());
         }
         assertThat(packages).doesNotHaveDuplicates();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A built application, running in a child process with the class path that Maven resolved for it. */
+/** A built application, running in a child process with the class path that its build resolved for it. */
 final class RunningApplication implements AutoCloseable {
     private static final Path BUILT = Path.of("target", "applications");
 
@@ -29,13 +29,26 @@ final class RunningApplication implements AutoCloseable {
 
     /** @param name the application's directory name */
     static RunningApplication start(String name, List<String> args) throws IOException {
+        return start(
+                name,
+                List.of("-cp", path(BUILT.resolve(name).resolve("target/classes"), name), "example.Application"),
+                args);
+    }
+
+    /** Runs the module {@code example} in the given directory, with the application's jars on the module path. */
+    static RunningApplication startModule(Path module, String name, List<String> args) throws IOException {
+        return start(name, List.of("-p", path(module, name), "-m", "example/example.Application"), args);
+    }
+
+    private static String path(Path classes, String name) throws IOException {
+        return classes + File.pathSeparator + String.join(File.pathSeparator, classPath(name));
+    }
+
+    private static RunningApplication start(String name, List<String> program, List<String> args) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-cp"));
-        command.add(BUILT.resolve(name).resolve("target/classes")
-                + File.pathSeparator
-                + String.join(File.pathSeparator, classPath(name)));
-        command.add("example.Application");
+        command.addAll(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"));
+        command.addAll(program);
         command.addAll(args);
         RunningApplication application = new RunningApplication(
                 new ProcessBuilder(command).redirectErrorStream(true).start());
@@ -45,7 +58,7 @@ final class RunningApplication implements AutoCloseable {
         return application;
     }
 
-    /** The jars that Maven resolved for the application. */
+    /** The jars that its build resolved for the application. */
     static List<String> classPath(String name) throws IOException {
         return List.of(Files.readString(BUILT.resolve(name).resolve("target/classpath"))
                 .strip()

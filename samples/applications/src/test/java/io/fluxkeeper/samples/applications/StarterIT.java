@@ -33,6 +33,12 @@ class StarterIT {
     private static String address;
 
     @BeforeAll
+    @Timeout(660)
+    static void buildWithGradle() throws Exception {
+        GradleBuild.runOnce();
+    }
+
+    @BeforeAll
     static void startPeer(@TempDir Path directory) throws Exception {
         run("tar", "-xzf", archive().toString(), "--strip-components=1", "-C", directory.toString());
         certificate = selfSignedCertificate(directory);
@@ -61,7 +67,7 @@ class StarterIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"starter-boot-3", "starter-boot-4"})
+    @ValueSource(strings = {"starter-boot-3", "starter-boot-4", "gradle-starter-boot-3"})
     void theApplicationsLibrariesWorkAndHostNamesAreVerified(String name) throws Exception {
         List<String> arguments = List.of(
                 "--server.address=127.0.0.1",
@@ -73,6 +79,8 @@ class StarterIT {
         try (RunningApplication application = RunningApplication.start(name, arguments)) {
             assertThat(application.await(line -> line.startsWith("WebClient: "), TIMEOUT))
                     .contains("CN=peer,O=Example");
+            assertThat(application.await(line -> line.startsWith("HTTPS: "), TIMEOUT))
+                    .endsWith("secure");
             assertThat(application.await(line -> line.startsWith("RSocket: "), TIMEOUT))
                     .endsWith("echo");
             assertThat(application.await(line -> line.startsWith("another host name: "), TIMEOUT))

@@ -1,0 +1,55 @@
+// Open, because Jackson and others use reflection. Requires only modules that exist with both Netty 4.1 and 4.2.
+open module io.fluxkeeper.server {
+    requires transitive io.fluxkeeper.client;
+    requires transitive io.fluxkeeper.core;
+    requires transitive micrometer.core;
+    requires transitive micrometer.observation;
+    requires static ch.qos.logback.classic;
+    requires static ch.qos.logback.core;
+    requires static io.netty.codec.compression;
+    requires static org.junit.jupiter.api;
+    requires com.fasterxml.jackson.dataformat.cbor;
+    requires com.fasterxml.jackson.dataformat.yaml;
+    requires info.picocli;
+    requires io.fluxkeeper.link;
+    requires io.netty.buffer;
+    requires io.netty.codec;
+    requires io.netty.codec.http;
+    requires io.netty.codec.http2;
+    requires io.netty.common;
+    requires io.netty.handler;
+    requires io.netty.resolver;
+    requires io.netty.transport;
+    requires io.netty.transport.classes.epoll;
+    requires java.security.jgss;
+    requires java.security.sasl;
+    requires java.sql;
+    requires jdk.management;
+    requires micrometer.registry.prometheus;
+    requires org.slf4j;
+    requires reactor.netty.core;
+    requires reactor.netty.http;
+    requires rsocket.core;
+    requires rsocket.transport.netty;
+
+    exports io.fluxkeeper.server;
+    exports io.fluxkeeper.server.admin;
+    exports io.fluxkeeper.server.audit;
+    exports io.fluxkeeper.server.client;
+    exports io.fluxkeeper.server.config;
+    exports io.fluxkeeper.server.front;
+    exports io.fluxkeeper.server.loop;
+    exports io.fluxkeeper.server.migration;
+    exports io.fluxkeeper.server.migration.zoocfg;
+    exports io.fluxkeeper.server.peer;
+    exports io.fluxkeeper.server.process;
+    exports io.fluxkeeper.server.repair;
+    exports io.fluxkeeper.server.runtime;
+    exports io.fluxkeeper.server.tls;
+    exports io.fluxkeeper.server.tool;
+    exports io.fluxkeeper.server.warmup;
+    exports io.fluxkeeper.server.zookeeper;
+    exports io.fluxkeeper.server.zookeeper.sasl;
+    exports io.fluxkeeper.testing;
+    exports io.fluxkeeper.testing.simulated;
+}

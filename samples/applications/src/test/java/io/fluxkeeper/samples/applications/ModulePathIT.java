@@ -1,0 +1,80 @@
+package io.fluxkeeper.samples.applications;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.server.FluxkeeperServer;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compiles and runs applications as modules that require nothing but Fluxkeeper. */
+@Tag("slow")
+@Timeout(120)
+class ModulePathIT {
+    private static final Duration DEADLINE = Duration.ofSeconds(60);
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    @Timeout(660)
+    static void buildWithGradle() throws Exception {
+        GradleBuild.runOnce();
+    }
+
+    /** The first has Netty 4.2, whose modules are explicit, and the second 4.1, whose modules are automatic. */
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "gradle-plain"})
+    void theClientWorks(String name) throws Exception {
+        Path module = compile("plain", name, "module example { requires io.fluxkeeper.client; }");
+        FluxkeeperServer peer = FluxkeeperServer.builder().start().block(DEADLINE);
+        try (RunningApplication application = RunningApplication.startModule(
+                module, name, List.of("localhost:" + peer.clientAddress().port()))) {
+            application.await("saw hello 1"::equals, DEADLINE);
+        } finally {
+            peer.kill().block(DEADLINE);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"embedded", "gradle-embedded"})
+    void anEmbeddedPeerWorks(String name) throws Exception {
+        Path module = compile("embedded", name, "open module example { requires io.fluxkeeper.server; }");
+        try (RunningApplication application = RunningApplication.startModule(module, name, List.of())) {
+            application.await("done"::equals, DEADLINE);
+            assertThat(application.lines()).anyMatch(line -> line.startsWith("read {\"owner\":\"anna\",\"length\":"));
+        }
+    }
+
+    private Path compile(String sources, String name, String descriptor) throws IOException {
+        Path classes = directory.resolve("classes");
+        StringWriter messages = new StringWriter();
+        PrintWriter output = new PrintWriter(messages);
+        int code = ToolProvider.findFirst("javac")
+                .orElseThrow()
+                .run(
+                        output,
+                        output,
+                        "-d",
+                        classes.toString(),
+                        "-p",
+                        String.join(File.pathSeparator, RunningApplication.classPath(name)),
+                        Files.writeString(directory.resolve("module-info.java"), descriptor)
+                                .toString(),
+                        sources + "/src/main/java/example/Application.java");
+        assertThat(code).as(messages::toString).isZero();
+        return classes;
+    }
+}
