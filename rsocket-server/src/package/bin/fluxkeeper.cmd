@@ -1,23 +1,32 @@
 @echo off
 rem fluxkeeper server ...   runs a peer
+rem fluxkeeper backup ...   saves the state of a running ensemble
 rem fluxkeeper ...          reads, writes and watches znodes
 setlocal DisableDelayedExpansion
 
-set "LIB=%~dp0..\lib"
-set "JAVA=java"
-if defined JAVA_HOME set "JAVA=%JAVA_HOME%\bin\java"
+rem The variables have a prefix, because the programs that "lock" and "watch" run inherit them.
+set "_FK_BIN=%~dp0"
+set "_FK_JAVA=java"
+if defined JAVA_HOME set "_FK_JAVA=%JAVA_HOME%\bin\java"
 
 rem Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
-set "QUIET=-Dsun.misc.unsafe.memory.access=allow"
+set "_FK_QUIET=-Dsun.misc.unsafe.memory.access=allow"
 
+rem No collector is named here, because the JVM would not start if the user's options named another.
 if /i "%~1"=="server" goto server
-"%JAVA%" %QUIET% "@%LIB%\..\bin\cli.options" -XX:+UseSerialGC %FLUXKEEPER_OPTS% -jar "%LIB%\fluxkeeper-cli.jar" %*
+if "%~1"=="backup" goto backup
+"%_FK_JAVA%" %_FK_QUIET% "@%_FK_BIN%cli.options" %FLUXKEEPER_OPTS% -jar "%_FK_BIN%..\lib\fluxkeeper-cli.jar" %*
+exit /b %ERRORLEVEL%
+
+:backup
+"%_FK_JAVA%" %_FK_QUIET% "@%_FK_BIN%cli.options" -jar "%_FK_BIN%..\lib\fluxkeeper-server.jar" %*
 exit /b %ERRORLEVEL%
 
 :server
-rem Strip the first argument by substitution: "shift" does not change %*, and %2 splits at "=" and ",".
-set ARGS=%*
-set ARGS=%ARGS:*server=%
-rem The JVM chooses the collector, which is G1 on all but the smallest machines.
-"%JAVA%" %QUIET% "@%LIB%\..\bin\g1.options" "@%LIB%\..\bin\server.options" %FLUXKEEPER_SERVER_OPTS% -jar "%LIB%\fluxkeeper-server.jar" %ARGS%
+rem Strip the first argument, which may be quoted, by substitution. "shift" would split the others at "=" and ",".
+set _FK_ARGS=%*
+set _FK_ARGS=%_FK_ARGS:"server"=server%
+set _FK_ARGS=%_FK_ARGS:*server=%
+rem The JVM chooses G1 on all but the smallest machines.
+"%_FK_JAVA%" %_FK_QUIET% "@%_FK_BIN%g1.options" "@%_FK_BIN%server.options" %FLUXKEEPER_SERVER_OPTS% -jar "%_FK_BIN%..\lib\fluxkeeper-server.jar" %_FK_ARGS%
 exit /b %ERRORLEVEL%

@@ -128,7 +128,10 @@ public final class FileJournal implements Journal {
     private void renameFilesOnce() throws IOException {
         if (format >= SemanticsVersion.DATA_SUFFIX && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
             syncMarker.force();
+            writer.close(); // all its batches are durable
             blobs.migrateFileSuffix();
+            BlobFile active = blobs.named(segments.get(segments.size() - 1).name());
+            writer.resume(files.open(active.name()));
             files.syncDirectory();
         }
     }

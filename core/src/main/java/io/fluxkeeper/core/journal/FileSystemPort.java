@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each file is used by one thread at a time, except through {@link #runInBackground}. A thread that uses a file must
  * not be interrupted, because an interrupt closes a {@code FileChannel}.
+ *
+ * <p>Close a file before renaming, replacing or deleting it, because Windows may refuse otherwise.
  */
 public interface FileSystemPort {
     /** The directory's location, for messages. */
@@ -40,7 +42,7 @@ public interface FileSystemPort {
 
     /**
      * Locks the file, creating it if necessary. Returns a handle that releases the lock when closed, or null if the
-     * file is already locked.
+     * file is already locked. The lock does not restrict reading or writing.
      */
     @Nullable Closeable tryLock(String name) throws IOException;
 

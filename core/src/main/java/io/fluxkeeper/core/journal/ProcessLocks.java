@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessLocks {
     /**
+     * The one byte that is locked, far beyond any data. Windows denies access to locked bytes through every other
+     * channel, even within the process. The byte lies within the whole-file locks that earlier releases take.
+     */
+    private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
+
+    /**
      * The locks that this process holds, keyed by file identity (inode) rather than path. The map also keeps each
      * channel reachable. If the garbage collector closed the channel of a deleted file, the file system could give its
      * inode to a new file, which would then appear to be locked. Synchronize on the map, because peers in one process
@@ -66,7 +72,7 @@ final class ProcessLocks {
 
     private static @Nullable FileLock lockOrNull(FileChannel channel) throws IOException {
         try {
-            return channel.tryLock();
+            return channel.tryLock(LOCKED_BYTE, 1, false);
         } catch (OverlappingFileLockException heldByAnotherClassLoader) {
             return null;
         }

@@ -10,10 +10,10 @@ final class SegmentWriter implements AutoCloseable {
 
     private static final byte[] ZEROS = new byte[COPY_BYTES];
 
-    private final FileSystemPort.OpenFile file;
     private final JournalSettings settings;
     private final Preallocation preallocation;
     private final ByteBuffer buffer;
+    private FileSystemPort.OpenFile file;
     private long position;
     private long zeroedTo;
 
@@ -98,6 +98,11 @@ final class SegmentWriter implements AutoCloseable {
     @Override
     public void close() throws IOException {
         file.close();
+    }
+
+    /** Continues at the same position, after the file was closed for a rename. */
+    void resume(FileSystemPort.OpenFile reopened) {
+        file = reopened;
     }
 
     private void zeroTo(long end) throws IOException {

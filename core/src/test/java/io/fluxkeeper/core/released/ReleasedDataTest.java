@@ -8,14 +8,20 @@ import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.windows.WindowsFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A peer starts on a released version's data and finds the same tree, sessions and digest as that version did. */
 class ReleasedDataTest {
+
+    @RegisterExtension
+    final WindowsFileSystem windows = new WindowsFileSystem();
+
     @ParameterizedTest
     @MethodSource({
         "io.fluxkeeper.core.released.ReleasedData#all",
@@ -27,7 +33,7 @@ class ReleasedDataTest {
         for (int id = 1; id <= ReleasedData.PEERS; id++) {
             for (String start : new String[] {"first start", "second start"}) {
                 PeerId self = new PeerId(id);
-                DiskFiles files = new DiskFiles(directory.resolve("data-" + id));
+                DiskFiles files = new DiskFiles(windows.wrapPath(directory).resolve("data-" + id));
                 PeerRecovery.Options options = new PeerRecovery.Options(
                         self, released.consensus(), EnsembleSettings.DEFAULT, false, false, JournalSettings.DEFAULT);
                 try (PeerRecovery.Recovered recovered =

@@ -14,6 +14,7 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.windows.WindowsFileSystem;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real MVStore files, damaged on the disk while they are open. */
@@ -33,6 +35,9 @@ class StateRebuildTest {
 
     private static final int ROWS = 3_000;
     private static final int BLOCK = 4_096;
+
+    @RegisterExtension
+    final WindowsFileSystem windows = new WindowsFileSystem();
 
     @TempDir
     private Path directory;
@@ -167,7 +172,7 @@ class StateRebuildTest {
 
     private Peer peer(int checkpoint, TreeMap<String, String> rows) throws IOException {
         PeerId id = new PeerId(peers.size() + 1);
-        DiskFiles files = new DiskFiles(directory.resolve("peer-" + id));
+        DiskFiles files = new DiskFiles(windows.wrapPath(directory).resolve("peer-" + id));
         MvStateStores stores = new MvStateStores(files, id);
         StateChunk chunk = StateChunk.of(
                 StateTable.ZNODES,

@@ -11,12 +11,14 @@ import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.windows.WindowsFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +32,9 @@ class DamagedStateFileTest {
     private static final int FILES = Integer.getInteger("damage.files", 40);
     private static final int BLOCK = 4_096;
     private static final PeerId SELF = new PeerId(1);
+
+    @RegisterExtension
+    final WindowsFileSystem windows = new WindowsFileSystem();
 
     @TempDir
     Path directory;
@@ -85,7 +90,7 @@ class DamagedStateFileTest {
     }
 
     private StateDirectory stores() throws IOException {
-        return new MvStateStores(new DiskFiles(directory), SELF);
+        return new MvStateStores(new DiskFiles(windows.wrapPath(directory)), SELF);
     }
 
     /** Writes several versions, with enough pages that the file spans more than one block. */

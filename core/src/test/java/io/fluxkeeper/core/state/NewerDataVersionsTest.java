@@ -22,6 +22,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateValue;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.windows.WindowsFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,12 +33,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data written by a newer version is not damage: startup rejects it with a clear message and leaves it unchanged. */
 class NewerDataVersionsTest {
     private static final PeerId SELF = new PeerId(1);
     private static final Zxid APPLIED = Zxid.of(1, 60);
+
+    @RegisterExtension
+    final WindowsFileSystem windows = new WindowsFileSystem();
 
     @TempDir
     Path directory;
@@ -170,7 +175,7 @@ class NewerDataVersionsTest {
     }
 
     private StartedPeer start() throws IOException {
-        DiskFiles files = new DiskFiles(directory);
+        DiskFiles files = new DiskFiles(windows.wrapPath(directory));
         return new StartedPeer(
                 files,
                 new MvStateStores(files, SELF),

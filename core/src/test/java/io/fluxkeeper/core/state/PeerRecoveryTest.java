@@ -19,11 +19,13 @@ import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
+import io.fluxkeeper.core.windows.WindowsFileSystem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Peer startup after every kind of shutdown or crash. */
 class PeerRecoveryTest {
     private static final PeerId SELF = new PeerId(1);
+
+    @RegisterExtension
+    final WindowsFileSystem windows = new WindowsFileSystem();
 
     private final FaultyFiles files = new FaultyFiles();
     private final VersionedStateFiles stores = new VersionedStateFiles();
@@ -295,7 +300,7 @@ class PeerRecoveryTest {
 
     @Test
     void peerRecoversItsStateFromARealDisk(@TempDir Path directory) throws IOException {
-        DiskFiles disk = new DiskFiles(directory.resolve("peer-1"));
+        DiskFiles disk = new DiskFiles(windows.wrapPath(directory).resolve("peer-1"));
         long digest;
         try (StartedPeer peer = new StartedPeer(disk, new MvStateStores(disk, SELF), with(Algorithm.ZAB))) {
             peer.found();
