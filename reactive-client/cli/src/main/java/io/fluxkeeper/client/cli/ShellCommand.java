@@ -3,6 +3,9 @@ package io.fluxkeeper.client.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
@@ -11,6 +14,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "shell",
@@ -23,6 +27,20 @@ import picocli.CommandLine.Command;
 final class ShellCommand extends ServiceCommand {
     private static final String PROMPT = "fluxkeeper> ";
     private static final String HISTORY_FILE = ".fluxkeeper_history";
+
+    /** The lines with which Bash scripts begin, such as {@code set -euo pipefail}. Only {@code -e} has an effect. */
+    private static final Pattern SHELL_OPTIONS =
+            Pattern.compile("set( [-+][eEuxo]+| errexit| nounset| pipefail| xtrace)+( #.*)?");
+
+    private static final Pattern ERROR_OPTION = Pattern.compile("([-+])[Eux]*(e|o errexit)");
+
+    /** A backslash at the end of a word stays literal, as in {@code C:\}. */
+    private static final Pattern CONTINUED = Pattern.compile("\\s*[^#\\s].*\\s\\\\");
+
+    @Option(
+            names = {"-e", "--stop-on-error"},
+            description = "Stop at the first command that fails. A script can ask for this with the line `set -e`.")
+    private boolean stopOnError;
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
@@ -79,20 +97,32 @@ final class ShellCommand extends ServiceCommand {
     /** Runs the command lines until exit or end of input, and returns the exit code of the last command. */
     private int run(Source lines, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
+        int number = 0;
         for (String line = lines.next(); line != null; line = lines.next()) {
-            List<String> words;
+            number++;
+            for (; CONTINUED.matcher(line).matches(); number++) {
+                line = line.substring(0, line.length() - 1) + Objects.requireNonNullElse(lines.next(), "");
+            }
+            List<String> words = List.of();
             try {
                 words = ShellWords.of(line);
             } catch (IllegalArgumentException wrong) {
                 console.printError(String.valueOf(wrong.getMessage()));
                 code = Cli.USAGE;
-                continue;
             }
             if (words.equals(List.of("exit")) || words.equals(List.of("quit"))) {
                 return code;
             }
-            if (!words.isEmpty()) {
+            if (SHELL_OPTIONS.matcher(String.join(" ", words)).matches()) {
+                Matcher option = ERROR_OPTION.matcher(line);
+                stopOnError = option.find() ? option.group(1).equals("-") : stopOnError;
+                code = Cli.OK;
+            } else if (!words.isEmpty()) {
                 code = runLine(words, console);
+            }
+            if (stopOnError && code != Cli.OK) {
+                console.printError("stopped at line " + number);
+                return code;
             }
             if (console.ending().get()) {
                 return Cli.INTERRUPTED; // the rest of the script must not run
