@@ -46,6 +46,7 @@ class RootPathResponsesTest {
             ServerReply.Clients.class,
             ServerReply.Measured.class,
             ServerReply.HandedOver.class,
+            ServerReply.Relayed.class,
             OperationResult.DataSet.class,
             OperationResult.Deleted.class,
             OperationResult.SubtreeDeleted.class,

@@ -506,8 +506,8 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, put
-            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, put
+            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put
+            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put
             {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: required field 'path' is missing
             {"operations":[{"path":"/","op":"create"}]} | BAD_ARGUMENTS | operations[0]: cannot create the root znode /: it always exists
             {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; valid fields: path, version
