@@ -20,8 +20,8 @@ public final class SystemText {
      */
     public static String requireIntact(String text, String what) {
         if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-            throw new IllegalArgumentException(what + " has bytes that are invalid in this locale (" + ENCODING + "); "
-                    + (ENCODING.equals("UTF-8") ? "convert it to UTF-8" : "set LC_ALL=C.UTF-8"));
+            throw new IllegalArgumentException(what + " has bytes that are invalid in this locale (" + ENCODING
+                    + "); use UTF-8 text and LC_ALL=C.UTF-8");
         }
         return text;
     }
