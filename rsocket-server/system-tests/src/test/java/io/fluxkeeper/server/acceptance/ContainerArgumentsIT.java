@@ -52,6 +52,7 @@ class ContainerArgumentsIT extends Installation {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             zookeeper: {clientPort: 2181}    | LISTEN --data /data/peer
+            zookeeper.clientPortAddress: a   | --data /data/peer
             '# data: /other'                 | LISTEN --data /data/peer
             Data: /other                     | LISTEN
             {"audit":"on","data":"/other"}   | LISTEN
