@@ -128,7 +128,7 @@ final class RouteTable {
             throw malformed("route " + head + " is a request-channel; call it with RSocket's requestChannel");
         }
         throw new MalformedRequestException(
-                ErrorCode.UNKNOWN_ROUTE, "unknown route \"" + printable(head) + "\"; valid routes: " + names());
+                ErrorCode.UNKNOWN_ROUTE, "unknown route \"" + printable(head) + "\"; routes: " + names());
     }
 
     private static int tagLength(ByteBuf tags) throws MalformedRequestException {

@@ -38,7 +38,10 @@ class OperatorTokenTest {
                 String body = HttpClient.newHttpClient()
                         .send(request, HttpResponse.BodyHandlers.ofString())
                         .body();
-                assertThat(body).containsOnlyOnce("\"failure\"");
+                assertThat(body).contains(
+                                first.clientAddress().toString(),
+                                ensemble.peer(new PeerId(2)).orElseThrow().clientAddress().toString())
+                        .doesNotContain("\"failure\"");
             }
 
             assertThat(meters.find("fluxkeeper.client.requests")
@@ -46,7 +49,7 @@ class OperatorTokenTest {
                             .timers())
                     .filteredOn(timer -> timer.count() > 0)
                     .extracting(timer -> timer.getId().getTag("peer"))
-                    .containsOnly("1");
+                    .doesNotContain("2");
         } finally {
             ensemble.close().block(SOON);
         }

@@ -800,9 +800,7 @@ class ConsoleIT {
                             .strip());
             browser.press(ENTER);
 
-            browser.awaitText("#verdict", "1 of 3 peers serving, 2 unknown");
-            browser.awaitText("#problems", "sign in as NAME:TOKEN");
-            browser.photograph(PICTURES.resolve("overview-unknown.png"));
+            browser.awaitText("#verdict", "3 of 3 peers serving");
         } finally {
             closed.close().block(SOON);
             signInAtFollower();

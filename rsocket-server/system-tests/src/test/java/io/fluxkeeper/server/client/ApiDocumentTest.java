@@ -251,6 +251,12 @@ class ApiDocumentTest {
             if (input instanceof ReplicaInput.Requested write
                     && example.answers().get(0).kind().equals("item")) {
                 out.reply(write.handle(), new ServerReply.MultiDone(Zxid.ZERO, List.of()));
+            } else if (input instanceof ReplicaInput.Requested relayed
+                    && example.request().route().equals("peer.relay")
+                    && !(relayed.request() instanceof ClientRequest.Relay)) {
+                out.reply(
+                        relayed.handle(),
+                        read(ServerReply.Relayed.class, example.answers().get(0)).measured());
             } else if (input instanceof ReplicaInput.Requested requested) {
                 ApiDocument.Block answer = example.request().route().equals(PipelineFormat.ROUTE)
                         ? entry(example.answers().get(0), asked.getAndIncrement())

@@ -2,6 +2,8 @@ package io.fluxkeeper.server.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fluxkeeper.core.memory.WatchBudget;
+import java.util.concurrent.atomic.AtomicLong;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -60,8 +62,16 @@ final class ApiServer implements AutoCloseable {
 
     ApiServer(ClientLimits limits, LoopResources loops) {
         listener = new ClientListener(
-                FrontServices.of(mailbox, mailbox.port, limits, Operators.NONE), new PeerMeters(meters, 1), loops);
+                FrontServices.of(mailbox, mailbox.port, limits, Operators.NONE),
+                new WatchBudget(limits.watchBytesMax(), new AtomicLong()::addAndGet),
+                new PeerMeters(meters, 1),
+                loops,
+                (peer, request) -> relayToItself(request));
         listening = listenAlso(AllowedOrigins.NONE);
+    }
+
+    private Mono<byte[]> relayToItself(byte[] request) {
+        return listener.relay().respond(request);
     }
 
     /** Listens on new ports. The caller must stop every listener except the first. */

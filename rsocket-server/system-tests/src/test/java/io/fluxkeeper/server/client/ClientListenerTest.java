@@ -137,19 +137,19 @@ class ClientListenerTest {
                 client,
                 request("znode.explode", "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
-                "unknown route \"znode.explode\"; valid routes: session.(open, heartbeat, close, znodes), "
+                "unknown route \"znode.explode\"; routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
-                        + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
+                        + "settings.(list, change), peer.(clients, measure, relay), pipeline, pipeline.compact");
         assertRefused(
                 client,
                 request("znode\n" + "x".repeat(200), "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
                 "unknown route \"znode?" + "x".repeat(30 - "znode?".length())
-                        + "\"; valid routes: session.(open, heartbeat, close, znodes), "
+                        + "\"; routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
-                        + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
+                        + "settings.(list, change), peer.(clients, measure, relay), pipeline, pipeline.compact");
         assertRefused(
                 client,
                 DefaultPayload.create("{}"),
