@@ -26,7 +26,9 @@ export function reload() {
 
 export function changed(path, type) {
   const parent = branches.get(parentOf(path));
-  if (parent && (type === "CREATED" || type === "DELETED")) {
+  // A stream that has fallen behind reports only a znode's last change, which can hide its creation.
+  const missing = parent?.open && parent.complete && !branches.has(path);
+  if (parent && (type === "CREATED" || type === "DELETED" || missing)) {
     // A collapsed parent shows only its child count, which comes from the grandparent's listing.
     renew(parent.open ? parent : branches.get(parentOf(parent.path)));
   }
@@ -159,6 +161,7 @@ function showCounts(branch, { stat, items, matches, complete, more }) {
 }
 
 function show(branch, { items, more }) {
+  branch.complete = !more && !branch.filter.value;
   const paths = new Set(items.map(item => childOf(branch.path, item.name)));
   [...branches.keys()]
     .filter(path => path !== "/" && parentOf(path) === branch.path && !paths.has(path))
