@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of handshakes and connections, and the memory that connections take. {@link FairShare} divides the
- * handshake limit and the memory among client addresses. Every event loop calls this class when a connection begins,
+ * handshake limit, the sockets and the memory among client addresses. Every event loop calls this class when a connection begins,
  * authenticates or ends.
  */
 public final class Admission {
@@ -38,25 +38,36 @@ public final class Admission {
         int handshakes;
         int connections;
         long bytes;
+
+        int sockets() {
+            return handshakes + connections;
+        }
     }
 
     private final ClientLimits limits;
+    private final FileLimit files;
     private final long bytesMax;
     private final Usage total = new Usage();
     private final Map<InetAddress, Usage> byAddress = new HashMap<>();
 
-    public Admission(ClientLimits limits) {
-        this(limits, limits.connectionBytesMax());
+    public Admission(ClientLimits limits, FileLimit files) {
+        this(limits, files, limits.connectionBytesMax());
     }
 
-    Admission(ClientLimits limits, long bytesMax) {
+    Admission(ClientLimits limits, FileLimit files, long bytesMax) {
         this.limits = limits;
+        this.files = files;
         this.bytesMax = bytesMax;
     }
 
-    /** Counts a new handshake. Returns false, and counts nothing, if too many handshakes are in progress. */
+    /**
+     * Counts a new handshake. Returns false, and counts nothing, if a limit is reached. The reason for a rejection can
+     * be sent only after the handshake, so an address that is at a limit on connections still gets one at a time.
+     */
     public synchronized boolean beginHandshake(InetAddress address) {
-        boolean admitted = FairShare.admits(limits.handshakesMax(), total.handshakes, usageOf(address).handshakes, 1);
+        Usage own = usageOf(address);
+        boolean admitted = FairShare.admits(limits.handshakesMax(), total.handshakes, own.handshakes, 1)
+                && (checkSockets(own) == null || own.handshakes == 0 && total.sockets() < files.socketsMax());
         if (admitted) {
             add(address, 1, 0, 0);
         }
@@ -83,6 +94,19 @@ public final class Admission {
     /** The memory currently charged to connections. */
     public synchronized long bytes() {
         return total.bytes;
+    }
+
+    /** Returns why the address may not open another socket; null if it may. */
+    private @Nullable String checkSockets(Usage own) {
+        int perAddressMax = limits.connectionsPerAddressMax();
+        if (perAddressMax > 0 && own.sockets() >= perAddressMax) {
+            return "the client's IP address has reached its limit of " + perAddressMax + " connections to this peer";
+        }
+        if (!FairShare.admits(files.socketsMax(), total.sockets(), own.sockets(), 1)) {
+            return "this peer has " + total.sockets() + " client connections, and its limit of " + files.max()
+                    + " open files allows no more; try another peer, or raise this peer's ulimit -n";
+        }
+        return null;
     }
 
     private Usage usageOf(InetAddress address) {
@@ -113,9 +137,9 @@ public final class Admission {
         if (max > 0 && total.connections + connections > max) {
             return "this peer has reached its limit of " + max + " connections; try another peer";
         }
-        int perAddressMax = limits.connectionsPerAddressMax();
-        if (perAddressMax > 0 && own.connections + connections > perAddressMax) {
-            return "the client's IP address has reached its limit of " + perAddressMax + " connections to this peer";
+        String noSocket = connections == 0 ? null : checkSockets(own);
+        if (noSocket != null) {
+            return noSocket;
         }
         if (!FairShare.admits(bytesMax, total.bytes, own.bytes, bytes)) {
             return "the memory for connections is used up (" + total.connections + " connections use " + total.bytes

@@ -26,13 +26,14 @@ public record FrontServices(
         RequestObservers requestObservers) {
     /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
-        return of(mailbox, port, limits, operators, AccessSettings.DEFAULT, PortTls.OFF, RequestObservers.NONE);
+        return of(mailbox, port, limits, FileLimit.NONE, operators, AccessSettings.DEFAULT, PortTls.OFF, RequestObservers.NONE);
     }
 
     public static FrontServices of(
             Mailbox mailbox,
             FrontPort port,
             ClientLimits limits,
+            FileLimit files,
             Operators operators,
             AccessSettings access,
             PortTls tls,
@@ -41,7 +42,7 @@ public record FrontServices(
                 mailbox,
                 port,
                 limits,
-                new Admission(limits),
+                new Admission(limits, files),
                 new RequestBudget(limits.unansweredBytesMax()),
                 new PartialFrameBudget(limits.unfinishedBytesMax()),
                 UnreadResponses.ofThisJvm(),

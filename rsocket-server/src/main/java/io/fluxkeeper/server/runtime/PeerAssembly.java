@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.runtime;
 
+import io.fluxkeeper.server.front.FileLimit;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -466,10 +467,16 @@ public final class PeerAssembly implements PeerComponents {
         PortTls tls = TlsPorts.ofClients(config, false);
         tls.registerMeters(host.meters());
         tls.registerPlainMeters(host.meters(), "clients");
+        FileLimit files = FileLimit.ofThisProcess();
+        String tooFewFiles = files.warning(clientLimits(config));
+        if (tooFewFiles != null) {
+            LOG.warn("peer {}: {}", config.id(), tooFewFiles);
+        }
         FrontServices front = FrontServices.of(
                 host.mailbox(),
                 new FrontPort(),
                 clientLimits(config),
+                files,
                 Operators.of(config.data(), config.access().operators()),
                 config.access(),
                 tls,

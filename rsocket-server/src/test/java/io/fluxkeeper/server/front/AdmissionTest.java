@@ -27,7 +27,7 @@ class AdmissionTest {
 
     @Test
     void oneAddressCannotTakeAllHandshakes() {
-        Admission admission = new Admission(ClientLimits.DEFAULT);
+        Admission admission = new Admission(ClientLimits.DEFAULT, FileLimit.NONE);
         for (int i = 0; i < ClientLimits.DEFAULT.handshakesMax(); i++) {
             admission.beginHandshake(GREEDY);
         }
@@ -38,7 +38,7 @@ class AdmissionTest {
 
     @Test
     void connectionsAreLimitedByTheirMemoryAndOneAddressCannotTakeItAll() {
-        Admission admission = new Admission(ANY_PER_ADDRESS, 32 << 20);
+        Admission admission = new Admission(ANY_PER_ADDRESS, FileLimit.NONE, 32 << 20);
 
         List<Admission.Ticket> tickets = fill(admission);
 
@@ -58,7 +58,48 @@ class AdmissionTest {
 
     @Test
     void aConfiguredNumberOfConnectionsFitsWhateverTheHeap() {
-        assertThat(fill(new Admission(ClientLimits.DEFAULT.withConnectionsMax(50_000, 0))))
+        assertThat(fill(new Admission(ClientLimits.DEFAULT.withConnectionsMax(50_000, 0), FileLimit.NONE)))
                 .hasSize(50_000);
+    }
+
+    @Test
+    void theLimitPerAddressCountsHandshakes() {
+        Admission admission = new Admission(ClientLimits.DEFAULT.withConnectionsMax(10_000, 50), FileLimit.NONE);
+        for (int i = 0; i < 1_000; i++) {
+            admission.beginHandshake(GREEDY);
+        }
+
+        assertThat(admission.handshakes()).isEqualTo(50);
+        assertThat(admission.ticket(GREEDY).enter(Admission.ZOOKEEPER_CONNECTION_BYTES))
+                .contains("limit of 50 connections");
+        admission.endHandshake(GREEDY);
+        assertThat(admission.ticket(GREEDY).enter(Admission.RSOCKET_CONNECTION_BYTES))
+                .isNull();
+    }
+
+    @Test
+    void anAddressAtItsLimitGetsOneHandshakeAtATimeToLearnWhy() {
+        Admission admission = new Admission(ClientLimits.DEFAULT.withConnectionsMax(10_000, 50), FileLimit.NONE);
+        assertThat(fill(admission)).hasSize(50);
+
+        assertThat(admission.beginHandshake(GREEDY)).isTrue();
+        assertThat(admission.beginHandshake(GREEDY)).isFalse();
+    }
+
+    @Test
+    void clientsLeaveThePeerItsFilesAndOneAddressCannotTakeAllSockets() {
+        FileLimit files = new FileLimit(1_024, 24);
+        Admission admission = new Admission(ANY_PER_ADDRESS, files);
+
+        fill(admission);
+        assertThat(admission.ticket(GREEDY).enter(Admission.RSOCKET_CONNECTION_BYTES))
+                .contains("limit of 1024 open files", "ulimit -n");
+        assertThat(admission.ticket(OTHER).enter(Admission.RSOCKET_CONNECTION_BYTES))
+                .isNull();
+        for (int i = 0; i < 1_000; i++) {
+            admission.beginHandshake(NetUtil.createInetAddressFromIpAddressString("127.1." + i / 250 + "." + i % 250));
+        }
+
+        assertThat(admission.connections() + admission.handshakes()).isEqualTo(1_000 - FileLimit.RESERVED);
     }
 }

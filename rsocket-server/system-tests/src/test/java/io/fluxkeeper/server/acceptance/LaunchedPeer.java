@@ -38,6 +38,7 @@ final class LaunchedPeer {
     private final Map<String, String> configuration = new LinkedHashMap<>();
     private final Map<String, String> variables = new LinkedHashMap<>();
     private String jvmOptions = "-Xmx256m -XX:TieredStopAtLevel=1";
+    private int openFilesMax;
     private ChildProcess process;
     private ApiClient api;
 
@@ -70,6 +71,11 @@ final class LaunchedPeer {
         return this;
     }
 
+    LaunchedPeer withOpenFilesMax(int max) {
+        openFilesMax = max;
+        return this;
+    }
+
     /** Lets {@link #debugger} attach. */
     LaunchedPeer debuggable() {
         return jvmOption("-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0");
@@ -95,7 +101,10 @@ final class LaunchedPeer {
                         .filter(entry -> !OMITTED.contains(entry.getKey()))
                         .map(entry -> entry.getKey() + ": " + entry.getValue())
                         .toList());
-        Launcher command = Launcher.command(launcher, "server", "--config", file);
+        Launcher command = openFilesMax == 0
+                ? Launcher.command(launcher)
+                : Launcher.command("bash", "-c", "ulimit -n " + openFilesMax + " && exec \"$@\"", "bash", launcher);
+        command = command.arguments("server", "--config", file);
         variables.forEach(command::environment);
         process = command.directory(folder)
                 .environment("FLUXKEEPER_SERVER_OPTS", jvmOptions)
