@@ -16,6 +16,8 @@ import java.util.zip.CheckedInputStream;
 
 /** Reads a backup sequentially and verifies all of it. */
 public final class BackupReader {
+    private static final int GZIP_MAGIC = 0x1f8b;
+
     private final CRC32C crc = new CRC32C();
     private final DataInputStream in;
 
@@ -39,8 +41,12 @@ public final class BackupReader {
      */
     public StateMeta read(ChunkConsumer consumer) throws IOException {
         try {
-            if (in.readInt() != BackupWriter.MAGIC) {
-                throw new DamagedBackupException("the file is not a Fluxkeeper backup");
+            int magic = in.readInt();
+            if (magic != BackupWriter.MAGIC) {
+                throw new DamagedBackupException(
+                        magic >>> Short.SIZE == GZIP_MAGIC
+                                ? "the file is compressed; unpack it with gunzip first"
+                                : "the file is not a Fluxkeeper backup");
             }
             int format = in.readInt();
             if (format != BackupWriter.FORMAT) {

@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.link.process.Signals;
+import io.fluxkeeper.client.cli.job.Interruption;
 import io.fluxkeeper.client.cli.job.JobSupervisor;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -26,8 +28,18 @@ public final class Main {
         Thread running = Thread.currentThread();
         AtomicBoolean ending = new AtomicBoolean();
         CountDownLatch ended = new CountDownLatch(1);
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> interrupt(running, ending, ended), "fluxkeeper-interrupt"));
+        AtomicBoolean interrupted = new AtomicBoolean();
+        Runnable unused = Signals.handle("INT", () -> {
+            interrupted.set(true);
+            System.exit(Interruption.EXIT_CODE);
+        });
+        Runnable onExit = () -> {
+            interrupt(running, ending, ended);
+            if (interrupted.get()) {
+                Interruption.raise();
+            }
+        };
+        Runtime.getRuntime().addShutdownHook(new Thread(onExit, "fluxkeeper-interrupt"));
         // Write UTF-8 regardless of the locale, so that znode data is printed byte for byte.
         StandardOutput written = new StandardOutput(new FileOutputStream(FileDescriptor.out));
         PrintStream out = new PrintStream(new BufferedOutputStream(written), false, StandardCharsets.UTF_8);
@@ -36,6 +48,9 @@ public final class Main {
         if (written.lost() != null) {
             err.println("fluxkeeper: the output could not be written: " + written.lost());
             code = Cli.OUTPUT_LOST;
+        }
+        if (code == Interruption.EXIT_CODE) { // a job's supervisor has handled the signal
+            interrupted.set(true);
         }
         ended.countDown();
         System.exit(code);

@@ -39,6 +39,23 @@ public final class Signals {
         }
     }
 
+    /** Gives the signal the operating system's default action. Returns false if the signal is ignored or unavailable. */
+    public static boolean useDefaultAction(String name) {
+        try {
+            Class<?> signalType = Class.forName("sun.misc.Signal");
+            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
+            Object previous = signalType
+                    .getMethod("handle", signalType, handlerType)
+                    .invoke(
+                            null,
+                            signalType.getConstructor(String.class).newInstance(name),
+                            handlerType.getField("SIG_DFL").get(null));
+            return !handlerType.getField("SIG_IGN").get(null).equals(previous);
+        } catch (ReflectiveOperationException unavailable) {
+            return false;
+        }
+    }
+
     private static void restore(Method install, Object signal, Object previous) {
         try {
             install.invoke(null, signal, previous);

@@ -92,6 +92,22 @@ class JobControlIT extends ShellScripts {
         assertThat(workerRuns()).as(lock.output()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lock /l -- sh worker", "mirror /a pid"})
+    void aTypedCtrlCEndsTheCallingScriptToo(String command) throws Exception {
+        client.at("/a").put("running").block(DEADLINE);
+        write("caller", "fluxkeeper " + command + "\ntouch continued\n");
+
+        Result terminal = script("""
+                { until [ -s pid ]; do sleep 0.05; done; printf '\\003'; until [ -e ended ]; do sleep 0.05; done; } |
+                  { script -qec 'exec bash caller' /dev/null; echo $? > ended; }
+                """);
+
+        assertThat(file("continued")).as(terminal.output()).isNull();
+        assertThat(file("ended")).isEqualTo("130\n");
+        nextHolder().get();
+    }
+
     @Test
     void signalsReachTheJobAndGraceLimitsItsEnd() throws Exception {
         ChildProcess lock = startScript("exec fluxkeeper lock --grace 1s /l -- bash -c"

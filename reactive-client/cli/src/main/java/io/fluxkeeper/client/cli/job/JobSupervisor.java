@@ -24,7 +24,7 @@ import reactor.core.Disposable;
 /** Runs one job under a lock, passes signals on to it, and returns when all of it has ended. */
 public final class JobSupervisor {
     /** The signals that ask the job to end, with the exit codes that shells report for them. */
-    private static final Map<String, Integer> STOP_SIGNALS = Map.of("INT", 130, "TERM", 143);
+    private static final Map<String, Integer> STOP_SIGNALS = Map.of("INT", Interruption.EXIT_CODE, "TERM", 143);
 
     private static final List<String> SIGNALS = List.of("INT", "TERM", "HUP", "USR1", "USR2", "ALRM");
     private static final String WAKE_UP = "";
