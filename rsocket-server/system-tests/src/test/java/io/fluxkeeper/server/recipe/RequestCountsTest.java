@@ -111,7 +111,7 @@ class RequestCountsTest {
         countItems(consumers, 1_000);
     }
 
-    @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {2, 200})
     void aHundredThousandItemsCostAtMostThreeRequestsEach(int consumers) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.zookeeper.compared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Timeout;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -36,6 +37,7 @@ class EdgeComparisonTest {
     private static FluxkeeperServer ours;
 
     @BeforeAll
+    @Timeout(300) // both servers load a large tree
     static void start() throws Exception {
         File files = directory.resolve("data").toFile();
         FileTxnSnapLog snapshots = new FileTxnSnapLog(files, files);
