@@ -108,6 +108,9 @@ public final class SemanticsVersion {
     /** A peer that supports this version answers the administrative requests that other peers relay. */
     public static final int RELAYS = 7;
 
+    /** A Zab peer that supports this version copies a neighbour's newer log before it stands for election. */
+    public static final int LOG_OFFERS = 7;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

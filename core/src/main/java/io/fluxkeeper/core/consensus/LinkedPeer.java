@@ -36,7 +36,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     /** The level of free disk space that the replica last reported. */
     private DiskSpaceLevel diskSpace = DiskSpaceLevel.PLENTY;
 
-    private final TreeMap<PeerId, Long> links = new TreeMap<>();
+    private final TreeMap<PeerId, Input.LinkUp> links = new TreeMap<>();
 
     private final UnsafeRecovery recovery;
     private final DuplicateIdGuard duplicateIdGuard;
@@ -170,7 +170,21 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** The id of the connection to the given peer; 0 if that peer is not connected. */
     public final long linkTo(PeerId peer) {
-        return links.getOrDefault(peer, 0L);
+        Input.LinkUp up = links.get(peer);
+        return up == null ? 0 : up.link();
+    }
+
+    /** Whether the given peer is connected and supports that semantics version. */
+    public final boolean supports(PeerId peer, int semanticsVersion) {
+        Input.LinkUp up = links.get(peer);
+        return up != null && up.supportedVersion() >= semanticsVersion;
+    }
+
+    /** Whether this peer and the voters that it is connected to are a quorum. Only such a peer can lead. */
+    public final boolean reachesQuorum() {
+        return voterTracker
+                .quorum()
+                .isReachedWhere(id -> id.equals(self()) || links.containsKey(id) && !bootstrap.isLearner(id));
     }
 
     /** The connected peers, in id order. */
@@ -181,7 +195,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     /** Registers a new connection to a peer and sends the handshake messages. */
     public final void linkUp(Input.LinkUp up) {
         PeerId peer = up.peer();
-        links.put(peer, up.link());
+        links.put(peer, up);
         duplicateIdGuard.linkedWith(peer);
         ensemble.foreign().linked(peer);
         if (up.sendsMembershipState()) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.Predicate;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
@@ -44,6 +45,9 @@ public class BroadcastCluster {
 
     /** Whether peers exchange their membership state, as all but the first releases do. */
     public boolean greets;
+
+    /** The semantics version that peers announce to each other. */
+    public int version = SemanticsVersion.FOUNDING;
 
     private int startBits;
 
@@ -225,7 +229,6 @@ public class BroadcastCluster {
         }
         Link link = new Link(pair, ++linkNumber);
         links.put(pair, link);
-        int version = SemanticsVersion.FOUNDING;
         host(pair.low).handle(new Input.LinkUp(pair.high, link.number, version, greets));
         host(pair.high).handle(new Input.LinkUp(pair.low, link.number, version, greets));
     }
@@ -238,7 +241,12 @@ public class BroadcastCluster {
 
     /** Cuts a peer off from all others. */
     public void isolate(BroadcastHost host) {
-        hosts().stream().filter(other -> other != host).forEach(other -> cut(host, other));
+        isolate(host, other -> true);
+    }
+
+    /** Cuts a peer off from the selected peers. */
+    public void isolate(BroadcastHost host, Predicate<PeerId> from) {
+        hosts().stream().filter(other -> other != host && from.test(other.id())).forEach(other -> cut(host, other));
     }
 
     public void heal(BroadcastHost a, BroadcastHost b) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,6 +34,9 @@ public final class RandomRun {
         random = new SplittableRandom(seed);
         int peers = List.of(3, 3, 3, 5).get(random.nextInt(4));
         cluster = maker.make(peers, random);
+        if (seed % 4 != 0) {
+            cluster.version = SemanticsVersion.known();
+        }
         crashRate = random.nextInt(4);
         cutRate = random.nextInt(6);
         tickRate = random.nextInt(10, 60);
@@ -102,6 +106,9 @@ public final class RandomRun {
             cluster.healAll();
         } else if (random.nextInt(3) == 0) {
             cluster.isolate(a);
+        } else if (cluster.ids.size() > 3 && random.nextInt(3) == 0) { // only one peer can lead
+            cluster.healAll();
+            cluster.hosts().stream().filter(host -> host != a).forEach(host -> cluster.isolate(host, other -> !other.equals(a.id())));
         } else {
             cluster.cut(a, b);
         }

@@ -147,7 +147,7 @@ final class Simulation {
         SplittableRandom random = new SplittableRandom(seed);
         // A separate root, so that optional features do not change the random streams of seeds that lack them.
         SplittableRandom added = new SplittableRandom(~seed);
-        options = SimulationOptions.draw(random.split());
+        options = SimulationOptions.draw(seed, random.split());
         trace = new Trace(events, text, reader);
         trace.event("options", seed, options::toString);
         StaleMessages leftovers = new StaleMessages(options.leftovers(), added.split());
@@ -235,6 +235,10 @@ final class Simulation {
                 trace.event("phase", 7, () -> "peers are parted, and the operator accepts what is lost");
                 acceptedLoss.partAndMeet();
                 return result();
+            }
+            if (LastingPartitions.covers(seed)) {
+                new LastingPartitions(this, seed).run();
+                network.heal();
             }
             List<PeerId> broken = faults.leaveBroken();
             trace.event("phase", 2, () -> "the faults end, but for peers " + broken);

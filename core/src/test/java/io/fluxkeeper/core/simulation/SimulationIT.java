@@ -136,6 +136,15 @@ class SimulationIT {
         }
     }
 
+    /** After the faults, some links stay down. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
+    void writesCommitWheneverOneVoterReachesAQuorum(String consensus) throws InterruptedException {
+        new SimulationRun(consensus, false, each -> {})
+                .run(LastingPartitions.FIRST_SEED, LastingPartitions.FIRST_SEED + 30);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void twoRunsOfASeedAreTheSame(String consensus) throws InterruptedException {

@@ -81,9 +81,10 @@ record SimulationOptions(
      */
     record Bounds(int historyCount, int counterMax, int changeLogCount, int pending) {}
 
-    static SimulationOptions draw(SplittableRandom random) {
+    static SimulationOptions draw(long seed, SplittableRandom random) {
+        int peers = random.nextInt(8) == 0 ? 5 : 3;
         return new SimulationOptions(
-                random.nextInt(8) == 0 ? 5 : 3,
+                LastingPartitions.covers(seed) ? LastingPartitions.graphOf(seed).peers() : peers,
                 1 + random.nextInt(4),
                 250 + random.nextInt(350),
                 15 + random.nextInt(120),

@@ -171,7 +171,8 @@ public final class Bootstrap {
                 + " with the newest data then becomes the only voter" + newestPeerNote.get();
     }
 
-    private boolean isLearner(PeerId peer) {
+    /** Whether the given peer has lost its vote, as far as this peer knows. */
+    public boolean isLearner(PeerId peer) {
         if (peer.equals(ensemble.self())) {
             return membership == Membership.LEARNER;
         }

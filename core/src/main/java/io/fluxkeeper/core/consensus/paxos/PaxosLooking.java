@@ -72,7 +72,8 @@ final class PaxosLooking implements PaxosRole {
 
     private void startPreVote() {
         preVoteAt = peer.now() + peer.longTimeout();
-        if (!peer.mayElect()) {
+        // A pre-vote that cannot succeed would only make the peers that grant it postpone their own.
+        if (!peer.mayElect() || !peer.reachesQuorum()) {
             return;
         }
         probe = peer.nextProbe();
@@ -93,10 +94,11 @@ final class PaxosLooking implements PaxosRole {
 
     /**
      * Whether to grant the candidate's pre-vote. It is denied if the candidate lacks entries that this peer knows are
-     * decided. Such a candidate could win safely, but would have to fetch those entries before it could lead.
+     * decided. Such a candidate could win safely, but would have to fetch those entries before it could lead. If this
+     * peer cannot lead for lack of connections, that is the only way to a leader.
      */
     private boolean grants(PaxosMessage.Probe theirs) {
-        return peer.mayElect() && !peer.log.decided().isAfter(theirs.last());
+        return peer.mayElect() && (!peer.log.decided().isAfter(theirs.last()) || !peer.reachesQuorum());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus.zab;
 
+import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 
@@ -10,6 +11,10 @@ import io.fluxkeeper.core.Zxid;
  * @param last the last transaction in the candidate's log
  */
 public record Candidate(long currentEpoch, Zxid last, PeerId id) implements Comparable<Candidate> {
+    LogPosition position() {
+        return new LogPosition(currentEpoch, last);
+    }
+
     @Override
     public int compareTo(Candidate other) {
         int byEpoch = Long.compare(currentEpoch, other.currentEpoch);

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.consensus.zab;
 
+import io.fluxkeeper.core.consensus.Input;
+import java.util.Comparator;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
@@ -15,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Zab's phase 0: fast leader election. The result is only a hint; {@link Discovery} verifies that the winner may lead.
  *
+ * <p>Only a peer that is connected to a quorum stands for election, and a peer votes only for a candidate that it is
+ * connected to. So the best candidate gets the votes of all its neighbours, except those with a newer log, which offer
+ * it that log instead ({@link LogDonor}).
+ *
  * <p>A peer that may not vote only polls the others, and follows the leader that a quorum already has.
  */
 final class FastLeaderElection implements ZabRole {
@@ -24,7 +30,7 @@ final class FastLeaderElection implements ZabRole {
      * Whether this peer should lose the election to any peer with an equally up-to-date log. Set when this peer is
      * slow.
      */
-    private final boolean yields;
+    private boolean yields;
     /** This peer's initial vote: normally its own id, but the chosen successor's id after a leader transfer. */
     private PeerId firstChoice;
 
@@ -35,13 +41,21 @@ final class FastLeaderElection implements ZabRole {
     /** The FOLLOWERINFO messages that arrived early, from peers that have already elected this peer as their leader. */
     private final TreeMap<PeerId, ZabMessage.FollowerInfo> waiting = new TreeMap<>();
 
-    /** The candidate that this peer currently votes for; null while this peer may not vote. */
+    private final LogDonor donor;
+    private final LogCatchUp catchUp;
+
+    /** Whether this peer may vote in the current round. */
+    private boolean electing;
+
+    /** The candidate that this peer currently votes for; null if it may not vote, or no candidate could lead it. */
     private @Nullable Candidate vote;
 
     private long roundSince;
     private long sentAt;
     /** The tick at which a quorum came to agree with this peer's vote; -1 if no quorum agrees. */
     private long quorumSince = -1;
+    /** The tick since which a connected peer has claimed to lead, unconfirmed by a quorum; -1 if none does. */
+    private long claimedSince = -1;
 
     /**
      * Creates the role for one election.
@@ -52,6 +66,8 @@ final class FastLeaderElection implements ZabRole {
         this.peer = peer;
         this.yields = yields;
         firstChoice = preferred == null ? peer.self() : preferred;
+        donor = new LogDonor(peer);
+        catchUp = new LogCatchUp(peer, this::onCaughtUp);
     }
 
     @Override
@@ -84,17 +100,44 @@ final class FastLeaderElection implements ZabRole {
     }
 
     @Override
-    public void leave() {}
+    public void leave() {
+        donor.forgetAll();
+        catchUp.drop();
+    }
+
+    @Override
+    public String whyNotServing() {
+        return catchUp.note();
+    }
 
     private void startRound(PeerId first) {
         peer.round++;
         firstChoice = first;
         votes.clear();
-        vote = peer.mayElect() ? candidate(first) : null;
+        electing = peer.mayElect();
+        vote = firstVote();
         roundSince = peer.now();
         quorumSince = -1;
         broadcastVote();
         decide();
+    }
+
+    private @Nullable Candidate firstVote() {
+        return electing && (!firstChoice.equals(peer.self()) || peer.reachesQuorum()) ? candidate(firstChoice) : null;
+    }
+
+    /** Stands for election or withdraws, after this peer's connections or log have changed. Returns whether it did. */
+    private boolean reconsider() {
+        Candidate own = firstVote();
+        boolean changes = own == null ? votesForItself() && !peer.reachesQuorum() : vote == null || own.compareTo(vote) > 0;
+        if (changes) {
+            adopt(own);
+        }
+        return changes;
+    }
+
+    private boolean votesForItself() {
+        return vote != null && vote.id().equals(peer.self());
     }
 
     private Candidate candidate(PeerId id) {
@@ -124,7 +167,15 @@ final class FastLeaderElection implements ZabRole {
         }
         settled.remove(from);
         Candidate candidate = theirs.candidate();
-        if (vote == null || candidate == null || !isMember(candidate)) {
+        if (candidate == null) {
+            withdrawn(from);
+            return;
+        }
+        if (!electing || !isMember(candidate)) {
+            return;
+        }
+        if (vote == null) {
+            considerFirstCandidate(from, theirs.round(), candidate);
             return;
         }
         if (theirs.round() < peer.round) {
@@ -133,7 +184,7 @@ final class FastLeaderElection implements ZabRole {
         }
         if (theirs.round() > peer.round) {
             adoptRound(theirs.round(), candidate);
-        } else if (candidate.compareTo(vote) > 0) {
+        } else if (candidate.compareTo(vote) > 0 && isReachable(candidate)) {
             adopt(candidate);
         } else if (candidate.compareTo(vote) < 0) {
             // Our vote is better than the sender's. The sender may have dropped our vote, if it arrived before the
@@ -148,15 +199,47 @@ final class FastLeaderElection implements ZabRole {
         return peer.ensemble.peers().contains(candidate.id()) || peer.linkTo(candidate.id()) != 0;
     }
 
+    /** Whether the candidate could lead this peer, as far as this peer's connections show. */
+    private boolean isReachable(Candidate candidate) {
+        return candidate.id().equals(peer.self()) ? peer.reachesQuorum() : peer.linkTo(candidate.id()) != 0;
+    }
+
+    private boolean lagsBehind(Candidate candidate) {
+        return candidate.position().compareTo(peer.position()) < 0;
+    }
+
+    /**
+     * Handles a vote while this peer has no candidate. This peer may have to return to an earlier round, because the
+     * candidate ignores the rounds of peers without a candidate.
+     */
+    private void considerFirstCandidate(PeerId from, long round, Candidate candidate) {
+        if (!candidate.id().equals(from)) {
+            return;
+        }
+        if (!lagsBehind(candidate)) {
+            adoptRound(round, candidate);
+            votes.put(from, candidate);
+            decide();
+        } else if (sharesConfiguration(from)) {
+            donor.offerTo(from);
+        }
+    }
+
+    /** False if an unsafe recovery has separated the other peer's history from this one's. */
+    private boolean sharesConfiguration(PeerId other) {
+        return Boolean.TRUE.equals(peer.mayLead(other));
+    }
+
     private void adoptRound(long round, Candidate candidate) {
         peer.round = round;
         roundSince = peer.now();
         votes.clear();
-        Candidate own = candidate(firstChoice);
-        adopt(candidate.compareTo(own) > 0 ? candidate : own);
+        Candidate own = firstVote();
+        boolean better = own == null ? !lagsBehind(candidate) : candidate.compareTo(own) > 0;
+        adopt(better && isReachable(candidate) ? candidate : own);
     }
 
-    private void adopt(Candidate better) {
+    private void adopt(@Nullable Candidate better) {
         vote = better;
         quorumSince = -1;
         broadcastVote();
@@ -243,14 +326,42 @@ final class FastLeaderElection implements ZabRole {
         if (peer.mayElect()) {
             agreeing.add(peer.self());
         }
-        if (peer.voterTracker.quorum().isReachedBy(agreeing)) {
-            // Adopt the round in which the leader was elected. If the leader later votes in a higher round, this peer
-            // can then tell that the leader has stepped down.
-            peer.round = leaderVote.round();
-            peer.follow(leader);
+        // The other peers that elected this peer's candidate need not be connected to this peer.
+        boolean elected = vote != null && vote.id().equals(leader) && leaderVote.round() == peer.round;
+        if (peer.voterTracker.quorum().isReachedBy(agreeing) || elected && sharesConfiguration(leader)) {
+            join(leader, leaderVote);
             return true;
         }
         return false;
+    }
+
+    /**
+     * Follows a connected leader although no quorum has confirmed it for a while, since its followers may be out of
+     * this peer's reach. If the leader has lost its quorum, it soon steps down.
+     *
+     * @return whether this peer is now following
+     */
+    private boolean joinUnconfirmedLeader() {
+        Map.Entry<PeerId, Vote> claim = settled.entrySet().stream()
+                .filter(each -> each.getValue().role() == Role.LEADING && sharesConfiguration(each.getKey()))
+                .max(Comparator.comparingLong(each -> each.getValue().round()))
+                .orElse(null);
+        if (claim == null || !mayFollow()) {
+            claimedSince = -1;
+        } else if (claimedSince < 0) {
+            claimedSince = peer.now();
+        } else if (peer.now() - claimedSince >= peer.timing.finalizeTicks()) {
+            join(claim.getKey(), claim.getValue());
+            return true;
+        }
+        return false;
+    }
+
+    private void join(PeerId leader, Vote leaderVote) {
+        // Adopt the round in which the leader was elected. If the leader later votes in a higher round, this peer can
+        // then tell that the leader has stepped down.
+        peer.round = leaderVote.round();
+        peer.follow(leader);
     }
 
     private boolean mayFollow() {
@@ -264,11 +375,16 @@ final class FastLeaderElection implements ZabRole {
 
     @Override
     public void tick() {
+        donor.tick();
+        catchUp.tick();
+        if (joinUnconfirmedLeader()) {
+            return;
+        }
         if (peer.now() - roundSince >= peer.timing.initTicks()) {
             startRound(peer.self());
             return;
         }
-        if (peer.now() - sentAt >= peer.timing.resendTicks()) {
+        if (!reconsider() && peer.now() - sentAt >= peer.timing.resendTicks()) {
             broadcastVote();
         }
         decide();
@@ -276,20 +392,32 @@ final class FastLeaderElection implements ZabRole {
 
     @Override
     public void onMembershipStatus(PeerId from) {
-        if (vote == null && peer.mayElect()) {
+        if (!electing && peer.mayElect()) {
             startRound(peer.self());
         } else {
+            reconsider();
             decide();
         }
     }
 
     @Override
+    public boolean linkUp() {
+        return reconsider();
+    }
+
+    @Override
     public void linkDown(PeerId other) {
-        votes.remove(other);
         settled.remove(other);
         waiting.remove(other);
-        // If this peer's candidate has disconnected, start a new round. Otherwise, the votes that are still circulating
-        // would elect a peer that is gone.
+        donor.forget(other);
+        catchUp.linkDown(other);
+        reconsider();
+        withdrawn(other);
+    }
+
+    /** Handles a peer that no longer votes or stands. Votes that are still circulating must not elect it. */
+    private void withdrawn(PeerId other) {
+        votes.remove(other);
         if (vote != null && vote.id().equals(other)) {
             startRound(peer.self());
         } else {
@@ -301,7 +429,88 @@ final class FastLeaderElection implements ZabRole {
     public void persisted() {}
 
     @Override
-    public void endOfBatch() {}
+    public void endOfBatch() {
+        donor.endOfBatch();
+        catchUp.endOfBatch();
+    }
+
+    // ---- copying a log to a candidate
+
+    @Override
+    public void onLogOffer(PeerId from, ZabMessage.LogOffer offer) {
+        if (votesForItself() && peer.bootstrap.isVoter(from) && peer.voterTracker.trusts(from) && sharesConfiguration(from)) {
+            yields = false; // the sender cannot lead, so a slow leader is better than none
+            reconsider();
+            catchUp.onOffer(from, offer);
+        }
+    }
+
+    private void onCaughtUp() {
+        donor.forgetAll(); // the receivers were getting the log that has just been replaced
+        startRound(peer.self());
+    }
+
+    @Override
+    public void onLogRequest(PeerId from, ZabMessage.LogRequest request) {
+        if (electing) {
+            donor.onRequest(from, request);
+        }
+    }
+
+    @Override
+    public void onDiff(PeerId from, ZabMessage.Diff diff) {
+        catchUp.onDiff(from, diff);
+    }
+
+    @Override
+    public void onTrunc(PeerId from, ZabMessage.Trunc trunc) {
+        catchUp.onTrunc(from, trunc);
+    }
+
+    @Override
+    public void onTruncRefused(PeerId from, ZabMessage.TruncRefused refused) {
+        donor.onTruncRefused(from, refused);
+    }
+
+    @Override
+    public void onSnap(PeerId from, ZabMessage.Snap snap) {
+        catchUp.onSnap(from, snap);
+    }
+
+    @Override
+    public void onProposals(PeerId from, ZabMessage.Proposals proposals) {
+        catchUp.onProposals(from, proposals);
+    }
+
+    @Override
+    public void onSyncProgress(PeerId from, ZabMessage.SyncProgress progress) {
+        donor.onProgress(from, progress);
+    }
+
+    @Override
+    public void onNewLeader(PeerId from, ZabMessage.NewLeader end) {
+        catchUp.onEnd(from, end);
+    }
+
+    @Override
+    public void snapshotPinned(Input.SnapshotPinned pinned) {
+        donor.snapshotPinned(pinned);
+    }
+
+    @Override
+    public void snapshotReleased(long transfer) {
+        donor.snapshotReleased(transfer);
+    }
+
+    @Override
+    public boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
+        return catchUp.onSnapshotFetched(fetched);
+    }
+
+    @Override
+    public void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
+        catchUp.onSnapshotFetchFailed(failed);
+    }
 
     // The messages handled below are ignored: during an election, they can only be left over from an earlier leader.
 
@@ -312,31 +521,10 @@ final class FastLeaderElection implements ZabRole {
     public void onAckEpoch(PeerId from, ZabMessage.AckEpoch ack) {}
 
     @Override
-    public void onDiff(PeerId from, ZabMessage.Diff diff) {}
-
-    @Override
-    public void onTrunc(PeerId from, ZabMessage.Trunc trunc) {}
-
-    @Override
-    public void onTruncRefused(PeerId from, ZabMessage.TruncRefused refused) {}
-
-    @Override
-    public void onSnap(PeerId from, ZabMessage.Snap snap) {}
-
-    @Override
-    public void onSyncProgress(PeerId from, ZabMessage.SyncProgress progress) {}
-
-    @Override
-    public void onNewLeader(PeerId from, ZabMessage.NewLeader newLeader) {}
-
-    @Override
     public void onAckNewLeader(PeerId from, ZabMessage.AckNewLeader ack) {}
 
     @Override
     public void onUpToDate(PeerId from, ZabMessage.UpToDate upToDate) {}
-
-    @Override
-    public void onProposals(PeerId from, ZabMessage.Proposals proposals) {}
 
     @Override
     public void onAck(PeerId from, ZabMessage.Ack ack) {}

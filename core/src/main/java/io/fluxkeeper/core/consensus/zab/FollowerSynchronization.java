@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus.zab;
 
+import java.util.function.ObjLongConsumer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class FollowerSynchronization {
     private final ZabPeer peer;
     private final PeerId leader;
+    private final ObjLongConsumer<StagedSync> adoption;
     /** The data received so far from the leader; null if no synchronization is in progress. */
     private @Nullable StagedSync stage;
     /** A NEWLEADER that is waiting for the snapshot download to finish. */
@@ -23,7 +25,9 @@ final class FollowerSynchronization {
     /** The last received zxid that this follower has reported to the leader; null before the first report. */
     private @Nullable Zxid lastReported;
 
-    FollowerSynchronization(ZabPeer peer, PeerId leader) {
+    /** @param adoption writes the complete data and its epoch to the log */
+    FollowerSynchronization(ZabPeer peer, PeerId leader, ObjLongConsumer<StagedSync> adoption) {
+        this.adoption = adoption;
         this.peer = peer;
         this.leader = leader;
     }
@@ -36,8 +40,11 @@ final class FollowerSynchronization {
         return stage != null;
     }
 
-    boolean isFetching() {
-        return stage != null && stage.isFetching();
+    /** Whether the leader has made no progress since that tick for too long. A snapshot download gets more time. */
+    boolean isOverdue(long progressAt) {
+        return stage != null && stage.isFetching()
+                ? peer.ticksWithoutSnapshotProgress(progressAt) > peer.timing.stateTransferTicksMax()
+                : peer.now() - progressAt > peer.timing.initTicks();
     }
 
     @Nullable String begin(ZabMessage.Diff diff) {
@@ -129,7 +136,7 @@ final class FollowerSynchronization {
         if (complete == null || newLeader == null || complete.isFetching()) {
             return null;
         }
-        peer.log.adopt(complete, newLeader.session().epoch());
+        adoption.accept(complete, newLeader.session().epoch());
         peer.emit(new Effect.Synchronized(
                 leader, complete.mode(), complete.begin(), complete.entries().size()));
         stage = null;

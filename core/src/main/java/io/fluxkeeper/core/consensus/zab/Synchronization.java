@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus.zab;
 
+import java.util.Collection;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
@@ -17,12 +18,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class Synchronization {
     private final ZabPeer peer;
-    private final ZabLeading leading;
-    private long transfers;
+    private final Sender sender;
 
-    Synchronization(ZabPeer peer, ZabLeading leading) {
+    /** The peer whose log is sent: a leader, or a {@link LogDonor}. */
+    interface Sender {
+        Collection<ZabFollower> followers();
+
+        ZabFollowerSession sessionOf(ZabFollower follower);
+
+        /** Returns an id for a snapshot transfer that no other transfer of this peer has. */
+        long nextTransfer();
+
+        void drop(ZabFollower follower, String reason);
+    }
+
+    Synchronization(ZabPeer peer, Sender sender) {
         this.peer = peer;
-        this.leading = leading;
+        this.sender = sender;
     }
 
     private InMemoryLog history() {
@@ -35,11 +47,11 @@ final class Synchronization {
         if (common == null || history().bytesAfter(common) > peer.limits.diffBytesMax()) {
             startSnapshotTransfer(follower);
         } else if (common.equals(follower.last)) {
-            peer.sendNow(follower.id(), new ZabMessage.Diff(leading.sessionOf(follower), common, follower.lastChain));
+            peer.sendNow(follower.id(), new ZabMessage.Diff(sender.sessionOf(follower), common, follower.lastChain));
             startAt(follower, common);
         } else {
             long chain = history().chainAt(common).getAsLong();
-            peer.sendNow(follower.id(), new ZabMessage.Trunc(leading.sessionOf(follower), common, chain));
+            peer.sendNow(follower.id(), new ZabMessage.Trunc(sender.sessionOf(follower), common, chain));
             follower.truncOffered(common);
         }
     }
@@ -85,7 +97,7 @@ final class Synchronization {
             return;
         }
         long chain = history().chainAt(common).getAsLong();
-        peer.sendNow(follower.id(), new ZabMessage.Trunc(leading.sessionOf(follower), common, chain));
+        peer.sendNow(follower.id(), new ZabMessage.Trunc(sender.sessionOf(follower), common, chain));
         follower.truncOffered(common);
     }
 
@@ -101,9 +113,7 @@ final class Synchronization {
     // ---- snapshot transfer
 
     private void startSnapshotTransfer(ZabFollower follower) {
-        // The transfer id includes the epoch. That makes it unique in the ensemble, because at most one leader per
-        // epoch completes discovery.
-        follower.transfer = Zxid.of(leading.epoch(), ++transfers).value();
+        follower.transfer = sender.nextTransfer();
         follower.transferSince = peer.now();
         follower.phase = Phase.AWAITING_SNAPSHOT;
         peer.log.retention().pin(follower.transfer, history().base(), peer.isOrWillBeVoter(follower.id()));
@@ -117,14 +127,14 @@ final class Synchronization {
             return;
         }
         if (!history().contains(pinned.zxid(), pinned.chain())) {
-            leading.drop(follower, "the snapshot to send (zxid " + pinned.zxid() + ") does not match this peer's log");
+            sender.drop(follower, "the snapshot to send (zxid " + pinned.zxid() + ") does not match this peer's log");
             return;
         }
         peer.log.retention().pin(follower.transfer, pinned.zxid(), peer.isOrWillBeVoter(follower.id()));
         peer.sendNow(
                 follower.id(),
                 new ZabMessage.Snap(
-                        leading.sessionOf(follower),
+                        sender.sessionOf(follower),
                         pinned.transfer(),
                         pinned.zxid(),
                         pinned.chain(),
@@ -140,7 +150,7 @@ final class Synchronization {
     void snapshotReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
         if (follower != null && follower.phase == Phase.AWAITING_SNAPSHOT) {
-            leading.drop(follower, "snapshot transfer aborted: could not open a snapshot to send");
+            sender.drop(follower, "snapshot transfer aborted: could not open a snapshot to send");
         }
     }
 
@@ -169,7 +179,7 @@ final class Synchronization {
     }
 
     private @Nullable ZabFollower byTransfer(long transfer) {
-        for (ZabFollower follower : leading.followers()) {
+        for (ZabFollower follower : sender.followers()) {
             if (follower.transfer == transfer) {
                 return follower;
             }
@@ -178,7 +188,7 @@ final class Synchronization {
     }
 
     boolean isTransferring() {
-        for (ZabFollower follower : leading.followers()) {
+        for (ZabFollower follower : sender.followers()) {
             if (follower.transfer != 0 && follower.isVoter()) {
                 return true;
             }
@@ -187,7 +197,7 @@ final class Synchronization {
     }
 
     void tick() {
-        for (ZabFollower follower : List.copyOf(leading.followers())) {
+        for (ZabFollower follower : List.copyOf(sender.followers())) {
             if (follower.transfer != 0) {
                 enforceLimits(follower);
             }
@@ -196,9 +206,9 @@ final class Synchronization {
 
     private void enforceLimits(ZabFollower follower) {
         if (peer.ticksWithoutSnapshotProgress(follower.transferSince) > peer.timing.stateTransferTicksMax()) {
-            leading.drop(follower, "snapshot transfer timed out");
+            sender.drop(follower, "snapshot transfer timed out");
         } else if (peer.log.retention().isOutrun()) {
-            leading.drop(
+            sender.drop(
                     follower,
                     "snapshot transfer aborted: the log written during the transfer grew too large to retain");
         }
@@ -212,7 +222,7 @@ final class Synchronization {
             return;
         }
         if (history().base().isAfter(follower.sent())) {
-            leading.drop(
+            sender.drop(
                     follower,
                     "follower " + follower.id() + " fell behind: the leader no longer retains the log after zxid "
                             + follower.sent());
@@ -223,7 +233,7 @@ final class Synchronization {
         if (follower.phase == Phase.SYNCING && follower.sent().compareTo(follower.target) >= 0) {
             long chain = history().chainAt(follower.sent()).getAsLong();
             // NEWLEADER must wait until the leader's own currentEpoch is durable.
-            peer.send(follower.id(), new ZabMessage.NewLeader(leading.sessionOf(follower), follower.sent(), chain));
+            peer.send(follower.id(), new ZabMessage.NewLeader(sender.sessionOf(follower), follower.sent(), chain));
             follower.phase = Phase.NEW_LEADER_SENT;
         }
     }
@@ -244,7 +254,7 @@ final class Synchronization {
                     entries.get(0).previous().equals(follower.sent()),
                     "cannot replicate to a follower: the leader's log has a gap after zxid %s",
                     follower.sent());
-            peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), entries));
+            peer.sendNow(follower.id(), new ZabMessage.Proposals(sender.sessionOf(follower), entries));
             entries.forEach(follower::sent);
         }
     }

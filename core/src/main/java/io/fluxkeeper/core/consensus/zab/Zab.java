@@ -2,7 +2,6 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.RolePeer;
@@ -59,7 +58,9 @@ public final class Zab extends RolePeer<ZabRole> {
 
     @Override
     protected void linkedUp(PeerId other) {
-        peer.send(other, current().vote());
+        if (!current().linkUp()) {
+            peer.send(other, current().vote());
+        }
     }
 
     @Override
@@ -74,30 +75,22 @@ public final class Zab extends RolePeer<ZabRole> {
 
     @Override
     protected void snapshotPinned(Input.SnapshotPinned pinned) {
-        if (current() instanceof ZabLeading leading) {
-            leading.snapshotPinned(pinned);
-        } else {
-            peer.emit(new Effect.ReleaseSnapshot(pinned.transfer()));
-        }
+        current().snapshotPinned(pinned);
     }
 
     @Override
     protected void snapshotReleased(Input.SnapshotReleased released) {
-        if (current() instanceof ZabLeading leading) {
-            leading.snapshotReleased(released.transfer());
-        }
+        current().snapshotReleased(released.transfer());
     }
 
     @Override
     protected boolean snapshotFetched(Input.SnapshotFetched fetched) {
-        return current() instanceof ZabFollowing following && following.onSnapshotFetched(fetched);
+        return current().onSnapshotFetched(fetched);
     }
 
     @Override
     protected void snapshotFetchFailed(Input.SnapshotFetchFailed failed) {
-        if (current() instanceof ZabFollowing following) {
-            following.onSnapshotFetchFailed(failed);
-        }
+        current().onSnapshotFetchFailed(failed);
     }
 
     private final class Changes implements ZabPeer.RoleChange {

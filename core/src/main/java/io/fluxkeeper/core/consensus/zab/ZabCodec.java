@@ -38,6 +38,8 @@ public final class ZabCodec implements PeerMessageCodec {
     private static final int ADMIT = 19;
     private static final int TAKE_OVER = 20;
     private static final int MEMBERSHIP_STATE = 21;
+    private static final int LOG_OFFER = 22;
+    private static final int LOG_REQUEST = 23;
     private static final int HEALTH_REPORT = 40;
 
     @Override
@@ -76,6 +78,8 @@ public final class ZabCodec implements PeerMessageCodec {
             case MEMBERSHIP_STATE -> MembershipState.readFrom(in);
             case HEALTH_REPORT -> HealthReport.readFrom(in);
             case VOTE -> readVote(in);
+            case LOG_OFFER -> new ZabMessage.LogOffer(readEpoch(in), readZxid(in));
+            case LOG_REQUEST -> new ZabMessage.LogRequest(readSession(in), readZxid(in), in.readLong());
             case FOLLOWER_INFO ->
                 new ZabMessage.FollowerInfo(in.readLong(), in.readLong(), readEpoch(in), in.readBoolean());
             case LEADER_INFO -> new ZabMessage.LeaderInfo(readSession(in));
@@ -162,6 +166,16 @@ public final class ZabCodec implements PeerMessageCodec {
                         .writeLong(candidate.last().value())
                         .writeByte(candidate.id().value());
             }
+        }
+
+        @Override
+        public void onLogOffer(PeerId from, ZabMessage.LogOffer offer) {
+            out.writeByte(LOG_OFFER).writeLong(offer.currentEpoch()).writeLong(offer.last().value());
+        }
+
+        @Override
+        public void onLogRequest(PeerId from, ZabMessage.LogRequest request) {
+            tagged(LOG_REQUEST, request.session(), request.last()).writeLong(request.chain());
         }
 
         @Override

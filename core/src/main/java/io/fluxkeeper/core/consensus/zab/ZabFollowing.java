@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus.zab;
 
+import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
@@ -69,7 +70,7 @@ final class ZabFollowing implements ZabRole {
         this.leader = leader;
         this.join = peer.nextJoin();
         this.electedRound = peer.round;
-        synchronization = new FollowerSynchronization(peer, leader);
+        synchronization = new FollowerSynchronization(peer, leader, peer.log::adopt);
     }
 
     @Override
@@ -344,8 +345,8 @@ final class ZabFollowing implements ZabRole {
         }
     }
 
-    /** Returns whether this synchronization accepts the snapshot. If not, the caller discards the snapshot file. */
-    boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
+    @Override
+    public boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
         if (!synchronization.awaits(fetched.transfer())) {
             return false;
         }
@@ -363,10 +364,16 @@ final class ZabFollowing implements ZabRole {
         return true;
     }
 
-    void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
+    @Override
+    public void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
         if (synchronization.awaits(failed.transfer())) {
             backOff("snapshot download failed: " + failed.reason());
         }
+    }
+
+    @Override
+    public void snapshotPinned(Input.SnapshotPinned pinned) {
+        peer.emit(new Effect.ReleaseSnapshot(pinned.transfer()));
     }
 
     // ---- broadcast
@@ -466,15 +473,9 @@ final class ZabFollowing implements ZabRole {
             }
         } else if (isSynced() && peer.now() - heardAt > peer.timing.syncTicks()) {
             peer.startElection("heartbeat timeout: no message from leader " + leader);
-        } else if (!isSynced() && isOverdue()) {
+        } else if (!isSynced() && synchronization.isOverdue(progressAt)) {
             abandonLeader("timed out synchronizing with leader " + leader + " in phase " + phase);
         }
-    }
-
-    private boolean isOverdue() {
-        return synchronization.isFetching()
-                ? peer.ticksWithoutSnapshotProgress(progressAt) > peer.timing.stateTransferTicksMax()
-                : peer.now() - progressAt > peer.timing.initTicks();
     }
 
     @Override

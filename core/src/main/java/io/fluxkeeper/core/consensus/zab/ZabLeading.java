@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The role of a Zab leader, which is only prospective until a quorum has synchronized with it. Delegates to
  * {@link Discovery}, {@link Synchronization} and {@link Broadcast}.
  */
-final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
+final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole, Synchronization.Sender {
     private final ZabPeer peer;
     private final long electedRound;
     private final Map<PeerId, ZabMessage.FollowerInfo> waiting;
@@ -26,6 +26,8 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
     private final Broadcast broadcast;
     /** The tick at which discovery or synchronization last made progress. */
     private long progressAt;
+
+    private long transfers;
 
     /**
      * Creates the role for a peer that has won the election.
@@ -68,8 +70,14 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
     // ---- callbacks from the phases
 
     @Override
-    protected ZabFollowerSession sessionOf(ZabFollower follower) {
+    public ZabFollowerSession sessionOf(ZabFollower follower) {
         return new ZabFollowerSession(discovery.epoch(), follower.join);
+    }
+
+    /** The id includes the epoch. That makes it unique, because at most one leader per epoch completes discovery. */
+    @Override
+    public long nextTransfer() {
+        return Zxid.of(epoch(), ++transfers).value();
     }
 
     long epoch() {
@@ -272,11 +280,13 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
         }
     }
 
-    void snapshotPinned(Input.SnapshotPinned pinned) {
+    @Override
+    public void snapshotPinned(Input.SnapshotPinned pinned) {
         synchronization.snapshotPinned(pinned);
     }
 
-    void snapshotReleased(long transfer) {
+    @Override
+    public void snapshotReleased(long transfer) {
         synchronization.snapshotReleased(transfer);
     }
 

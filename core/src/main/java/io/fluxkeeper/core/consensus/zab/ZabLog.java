@@ -198,6 +198,25 @@ final class ZabLog implements BroadcastLog {
     void adopt(StagedSync stage, long epoch) {
         Invariant.check(
                 epoch == acceptedEpoch, "cannot follow epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
+        replaceHistory(stage, epoch);
+    }
+
+    /**
+     * Replaces the history and the currentEpoch with another peer's newer ones, as the leader does in the paper's
+     * discovery phase. This is safe without a leader: a newer history has every entry of this one that can have been
+     * committed, and no acknowledgement is sent.
+     */
+    void copy(StagedSync stage, long epoch) {
+        Invariant.check(
+                epoch > currentEpoch || epoch == currentEpoch && stage.end().isAfter(last()),
+                "cannot copy a log at epoch %d and zxid %s: it is no newer than this peer's log",
+                epoch,
+                stage.end());
+        acceptedEpoch = Math.max(acceptedEpoch, epoch);
+        replaceHistory(stage, epoch);
+    }
+
+    private void replaceHistory(StagedSync stage, long epoch) {
         Invariant.check(
                 !committed.isAfter(stage.end()),
                 "cannot follow epoch %d: the leader's log ends at %s, but this peer has committed up to %s",

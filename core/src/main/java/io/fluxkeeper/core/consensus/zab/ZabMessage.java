@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   election      any → any  Vote
+ *   catch-up      D → C      LogOffer, from a donor D to a candidate C that lags behind it
+ *                 C → D      LogRequest; D then synchronizes C as a leader would, up to NewLeader
  *   discovery     F → L      FollowerInfo [CEPOCH]
  *                 L → F      LeaderInfo [NEWEPOCH]
  *                 F → L      AckEpoch [ACK-E]
@@ -37,6 +39,11 @@ public sealed interface ZabMessage extends PeerMessage {
     /** A visitor that each role implements, so that every role must handle every message. */
     interface Handler {
         void onVote(PeerId from, Vote vote);
+
+        /** Only a peer without a leader has a use for this message and the next. */
+        default void onLogOffer(PeerId from, LogOffer offer) {}
+
+        default void onLogRequest(PeerId from, LogRequest request) {}
 
         void onFollowerInfo(PeerId from, FollowerInfo info);
 
@@ -80,7 +87,7 @@ public sealed interface ZabMessage extends PeerMessage {
      *
      * @param round the sender's election round. A follower or leader sends the round in which the current leader was
      *     elected
-     * @param candidate null if the sender is LOOKING and may not vote
+     * @param candidate null if the sender is LOOKING and may not vote, or knows of no candidate that could lead it
      */
     record Vote(Role role, long round, @Nullable Candidate candidate) implements ZabMessage {
         @Override
@@ -91,6 +98,26 @@ public sealed interface ZabMessage extends PeerMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onVote(from, this);
+        }
+    }
+
+    /** Tells a candidate that the sender has a newer log, but cannot lead because it does not reach a quorum. */
+    record LogOffer(long currentEpoch, Zxid last) implements ZabMessage {
+        @Override
+        public void handledBy(PeerId from, Handler role) {
+            role.onLogOffer(from, this);
+        }
+    }
+
+    /**
+     * Accepts a {@link LogOffer}, and reports the end of the sender's log.
+     *
+     * @param session the offered epoch, and a new join count of the sender
+     */
+    record LogRequest(ZabFollowerSession session, Zxid last, long chain) implements ZabMessage {
+        @Override
+        public void handledBy(PeerId from, Handler role) {
+            role.onLogRequest(from, this);
         }
     }
 

@@ -53,6 +53,9 @@ final class ZabPeer extends LinkedPeer {
 
     private long joins;
 
+    /** The number of snapshot transfers that this process has started as a {@link LogDonor}. */
+    long donatedSnapshots;
+
     /** Switches roles. After a switch, the calling role is no longer active and must return immediately. */
     interface RoleChange {
         /**

@@ -35,6 +35,8 @@ class ZabCodecTest extends PeerMessageCodecContract {
                 new MembershipStatus(Membership.FOUNDING, 99),
                 new ZabMessage.Vote(Role.LOOKING, 5, new Candidate(6, LAST, new PeerId(255))),
                 new ZabMessage.Vote(Role.LEADING, 5, null),
+                new ZabMessage.LogOffer(6, LAST),
+                new ZabMessage.LogRequest(BOND, LAST, 17),
                 new ZabMessage.FollowerInfo(99, 3, 6, true),
                 new ZabMessage.LeaderInfo(BOND),
                 new ZabMessage.AckEpoch(BOND, true, 6, LAST, -1),

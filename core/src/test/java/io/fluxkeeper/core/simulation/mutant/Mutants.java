@@ -137,12 +137,12 @@ public final class Mutants {
                             "DIFF with a hole, and a gap accepted",
                             "delivered prefix, replica invariant, liveness, committed is durable",
                             "consensus/zab/Synchronization",
-                            "peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), entries));",
+                            "peer.sendNow(follower.id(), new ZabMessage.Proposals(sender.sessionOf(follower), entries));",
                             "List<ReplicatedEntry> holed = new java.util.ArrayList<>(entries);\n"
                                     + "            if (holed.size() > 2) {\n"
                                     + "                holed.remove(1);\n"
                                     + "            }\n"
-                                    + "            peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), holed));")
+                                    + "            peer.sendNow(follower.id(), new ZabMessage.Proposals(sender.sessionOf(follower), holed));")
                     .and(
                             "consensus/zab/ZabFollowing",
                             "if (!entry.zxid().follows(history.last()) || !entry.isChainedTo(history.last(), history.lastChain())) {",

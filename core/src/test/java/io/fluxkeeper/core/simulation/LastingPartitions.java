@@ -1,0 +1,88 @@
+package io.fluxkeeper.core.simulation;
+
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Connectivity;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.simulation.check.Violation;
+import java.util.List;
+
+/**
+ * The liveness mode: after the fault phase has left its leader and its lagging logs, some links stay down. If any voter
+ * still reaches a quorum, writes must commit within a bound. Consecutive seeds go through all connectivity graphs.
+ */
+final class LastingPartitions {
+    static final long FIRST_SEED = 500_000;
+
+    /** Ten election timeouts, which leaves time for a snapshot transfer on slow disks. */
+    private static final int COMMIT_TICKS_MAX = 300;
+
+    private static final int SESSION_MILLIS = 1_000;
+
+    private final Simulation simulation;
+    private final Connectivity graph;
+    private boolean committed;
+
+    LastingPartitions(Simulation simulation, long seed) {
+        this.simulation = simulation;
+        graph = graphOf(seed);
+    }
+
+    static boolean covers(long seed) {
+        return seed >= FIRST_SEED && seed < UpgradeOperator.FIRST_SEED;
+    }
+
+    static Connectivity graphOf(long seed) {
+        int index = (int) ((seed - FIRST_SEED) % (Connectivity.count(3) + Connectivity.count(5)));
+        // The odd factor permutes the graphs, so that a few consecutive seeds already have very different ones.
+        return index < Connectivity.count(3)
+                ? new Connectivity(3, index)
+                : new Connectivity(5, index * 411 % Connectivity.count(5));
+    }
+
+    /** Cuts the links, and runs until a new entry is committed. The caller heals the network afterwards. */
+    void run() {
+        simulation.trace().event("phase", 9, () -> "only these links remain: " + graph);
+        for (PeerId from : simulation.ids()) {
+            for (PeerId to : simulation.ids()) {
+                if (!graph.links(from, to)) {
+                    simulation.network().block(from, to);
+                }
+            }
+        }
+        simulation.network().cutBlocked();
+        List<PeerId> voters = simulation.peers().stream()
+                .filter(peer -> !peer.isDamaged() && peer.disk().membership() == Membership.FOUNDED)
+                .map(peer -> peer.id)
+                .toList();
+        boolean possible = voters.stream()
+                .anyMatch(peer -> graph.neighbours(peer).stream().filter(voters::contains).count() >= graph.peers() / 2);
+        for (int ticks = 0; !committed; ticks++) {
+            if (ticks == COMMIT_TICKS_MAX) {
+                if (possible) {
+                    throw new Violation("liveness", "no write committed in %s ticks with the links %s", ticks, graph);
+                }
+                return;
+            }
+            simulation.peersUp().stream()
+                    .filter(peer -> peer.view().status().role() == Role.LEADING && peer.view().status().serving())
+                    .forEach(this::openSessionAt);
+            simulation.oneTick();
+            simulation.faults().bringBack();
+        }
+    }
+
+    /** Opening a session is a write. */
+    private void openSessionAt(SimulatedPeer peer) {
+        peer.take(new ReplicaInput.Requested(
+                simulation.nextConnection(),
+                (reply, applied) -> committed |= reply instanceof ServerReply.SessionOpened,
+                new ClientRequest.OpenSession(SESSION_MILLIS, null, null, Zxid.ZERO),
+                new byte[16],
+                List.of()));
+    }
+}
