@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +33,11 @@ public final class LockIndex {
         SHARED
     }
 
-    private record Entry(Section section, long key, String path) implements Comparable<Entry> {
+    /** @param permitLimit see {@link LockNodeName#permitLimit}; it does not affect the order */
+    private record Entry(Section section, long key, String path, int permitLimit) implements Comparable<Entry> {
         /** Sorts before the section's entries with this key. */
         static Entry before(Section section, long key) {
-            return new Entry(section, key, "");
+            return new Entry(section, key, "", 0);
         }
 
         @Override
@@ -54,6 +56,9 @@ public final class LockIndex {
         /** The number of Curator's nodes that understand only twins. */
         int needTwins;
 
+        /** A lower bound for the permit limits of the nodes, which spares an uncontended semaphore the scan. */
+        int permitLimitMin = Integer.MAX_VALUE;
+
         /** Counts up to {@code limit} predecessors. Numbers wrap around, so these are the 2^31 numbers before the given one. */
         int countBefore(Section section, int number, int limit) {
             long first = (long) number + Integer.MIN_VALUE;
@@ -64,8 +69,7 @@ public final class LockIndex {
         }
 
         int count(Section section, long from, long to, int limit) {
-            Iterator<Entry> range = entries.subSet(Entry.before(section, from), Entry.before(section, to))
-                    .iterator();
+            Iterator<Entry> range = range(section, from, to).iterator();
             int count = 0;
             for (; count < limit && range.hasNext(); count++) {
                 range.next();
@@ -73,14 +77,42 @@ public final class LockIndex {
             return count;
         }
 
+        private Set<Entry> range(Section section, long from, long to) {
+            return entries.subSet(Entry.before(section, from), Entry.before(section, to));
+        }
+
+        /** Whether the permits and their predecessors together stay within the limit of each of them. */
+        boolean hasPermits(RecipeRequest.Target lock, int number) {
+            int limit = lock.permitsMax();
+            if (nodes <= Math.min(limit, permitLimitMin)) {
+                return true;
+            }
+            long first = (long) number + Integer.MIN_VALUE;
+            Set<Entry> beforeWrap =
+                    number >= 0 ? Set.of() : range(Section.UNSHARED, first + (1L << Integer.SIZE), Long.MAX_VALUE);
+            int needed = lock.permits();
+            for (Set<Entry> predecessors : List.of(beforeWrap, range(Section.UNSHARED, first, number))) {
+                for (Entry predecessor : predecessors) {
+                    limit = Math.min(limit, predecessor.permitLimit);
+                    if (++needed > limit) {
+                        return false;
+                    }
+                }
+            }
+            return countBefore(Section.SHARED, number, 1) == 0;
+        }
+
         void update(LockNodeName node, long token, int sign) {
-            update(new Entry(Section.BY_TOKEN, token, node.name()), sign);
+            update(new Entry(Section.BY_TOKEN, token, node.name(), 0), sign);
             if (!node.isTwin()) {
+                int permitLimit = node.permitLimit();
+                permitLimitMin = Math.min(permitLimitMin, permitLimit);
                 update(
                         new Entry(
                                 node.kind() == LockKind.SHARED ? Section.SHARED : Section.UNSHARED,
                                 node.number(),
-                                node.name()),
+                                node.name(),
+                                permitLimit),
                         sign);
                 nodes += sign;
                 needTwins += node.needsTwins() ? sign : 0;
@@ -149,14 +181,16 @@ public final class LockIndex {
     public boolean isGranted(RecipeRequest.Target lock, int number) {
         Directory directory =
                 Invariant.present(directories.get(lock.path().value()), "%s has no lock nodes", lock.path());
-        if (directory.nodes <= lock.permitsMax()) {
+        if (lock.kind() == LockKind.PERMIT) {
+            return directory.hasPermits(lock, number);
+        }
+        if (directory.nodes == 1) {
             return true;
         }
-        int tolerated = lock.permitsMax() - lock.permits();
-        int ahead = directory.countBefore(Section.UNSHARED, number, tolerated + 1);
+        int ahead = directory.countBefore(Section.UNSHARED, number, 1);
         if (lock.kind() != LockKind.SHARED) {
-            ahead += directory.countBefore(Section.SHARED, number, tolerated + 1 - ahead);
+            ahead += directory.countBefore(Section.SHARED, number, 1 - ahead);
         }
-        return ahead <= tolerated;
+        return ahead == 0;
     }
 }

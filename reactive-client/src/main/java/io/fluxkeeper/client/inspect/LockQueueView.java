@@ -116,10 +116,13 @@ public final class LockQueueView {
         List<Participant> participants = new ArrayList<>();
         List<LockZnode> permitNodes = permits.sorted();
         boolean exclusive = false;
+        int permitLimit = Integer.MAX_VALUE;
         for (int i = 0; i < nodeNames.size(); i++) {
             LockZnode nodeName = nodeNames.get(i);
+            LockNodeName parsed = LockNodeName.of(nodeName.name);
+            permitLimit = parsed == null ? permitLimit : Math.min(permitLimit, parsed.permitLimit());
             boolean holds = nodeName.kind.endsWith(PERMIT)
-                    ? isGranted(nodeName, i, permitNodes)
+                    ? isGranted(nodeName, permitLimit - i, permitNodes)
                     : i == 0 || nodeName.isShared() && !exclusive;
             exclusive |= !nodeName.isShared();
             participants.add(nodeName.place(holds));
@@ -128,15 +131,18 @@ public final class LockQueueView {
     }
 
     /**
-     * Whether a permit has been granted. The service grants an acquisition whose last znode is within the total. A client
-     * that uses ordinary writes updates its last permit znode instead, so a version above 0 marks the grant.
+     * Whether a permit has been granted, which it is if the rest of its acquisition fits. An older client records no total,
+     * but updates its last permit znode, so a version above 0 marks its grant.
+     *
+     * @param free the number of permits that the znode's predecessors leave
      */
-    private static boolean isGranted(LockZnode node, int ahead, List<LockZnode> permitNodes) {
+    private static boolean isGranted(LockZnode node, int free, List<LockZnode> permitNodes) {
         List<LockZnode> rest = permitNodes.stream()
                 .filter(other -> other.isSameAcquisition(node) && ORDER.compare(node, other) <= 0)
                 .toList();
-        long total = LockNodeName.permitsMaxOf(node.name);
-        return total > 0 ? ahead + rest.size() <= total : rest.stream().anyMatch(other -> other.stat.version() > 0);
+        return LockNodeName.permitsMaxOf(node.name) > 0
+                ? rest.size() <= free
+                : rest.stream().anyMatch(other -> other.stat.version() > 0);
     }
 
     /**

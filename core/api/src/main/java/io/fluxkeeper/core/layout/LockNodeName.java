@@ -44,8 +44,8 @@ public record LockNodeName(String name, LockKind kind, int number, boolean needs
     }
 
     /**
-     * Returns the prefix of a permit that the service grants. A grant writes nothing, so the name records the semaphore's
-     * total for those who inspect the lock. It must sort before other permits, whose clients stop reading at their own name.
+     * Returns the prefix of a permit. The name records the semaphore's total for later contenders and for those who inspect
+     * the lock. It must sort before the permits of older clients, which stop reading at their own name.
      */
     public static String permitPrefix(Zxid directory, int permitsMax) {
         return start(directory) + "-of" + permitsMax + PERMIT;
@@ -55,6 +55,15 @@ public record LockNodeName(String name, LockKind kind, int number, boolean needs
     public static long permitsMaxOf(String name) {
         Matcher total = PERMITS_MAX.matcher(name);
         return total.lookingAt() ? Long.parseLong(total.group(1)) : 0;
+    }
+
+    /**
+     * The number of lock nodes, including this one, up to which later permits may be granted: 1 for an exclusive or shared
+     * lock, the total for a permit, and no limit for a permit of an older client, which does not record its total.
+     */
+    public int permitLimit() {
+        long total = kind == LockKind.PERMIT ? permitsMaxOf(name.substring(name.lastIndexOf('/') + 1)) : 1;
+        return total == 0 ? Integer.MAX_VALUE : (int) Math.min(total, Integer.MAX_VALUE);
     }
 
     /** The names, without sequence numbers, of the extra znodes that represent a lock node to Curator. */

@@ -48,13 +48,15 @@ record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
     @Nullable String conflict(FluxkeeperClient client, LockSpec wanted) {
         for (RecipeRequest.Target lock : wanted.parts()) {
             int permits = lock.permits();
+            int limit = lock.permitsMax();
             for (Grant held : grantsOf(client)) {
                 RecipeRequest.Target part = partAt(held, client, lock);
                 permits += part == null || part.kind() == LockKind.SHARED && lock.kind() == LockKind.SHARED
                         ? 0
                         : part.permits();
+                limit = part == null ? limit : Math.min(limit, part.permitsMax());
             }
-            if (permits > lock.permitsMax()) {
+            if (permits > limit) {
                 return "the lock on " + lock.path()
                         + " is already held by the work that asks for it, which would wait for itself: "
                         + (wanted.isReentrant()

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.LockDirectory;
 import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeRequest;
@@ -154,8 +155,10 @@ final class LockNodeCreator {
         RecipeRequest.Target part = spec.parts().get(index);
         Zxid directory = directories.get(index).czxid();
         boolean twins = withCurator.contains(part.path());
-        List<String> names = new ArrayList<>(
-                Collections.nCopies(part.permits(), LockNodeName.prefix(directory, part.kind(), twins)));
+        String prefix = part.kind() == LockKind.PERMIT
+                ? LockNodeName.permitPrefix(directory, part.permitsMax())
+                : LockNodeName.prefix(directory, part.kind(), twins);
+        List<String> names = new ArrayList<>(Collections.nCopies(part.permits(), prefix));
         if (twins) {
             names.addAll(LockNodeName.twinPrefixes(directory, part.kind()));
         }

@@ -57,10 +57,11 @@ public final class LockSpec {
     }
 
     /**
-     * Specifies semaphore permits, which are acquired atomically. Each permit is one znode.
+     * Specifies semaphore permits, which are acquired atomically. Each permit is one znode. Permits wait for earlier
+     * exclusive and shared locks on the same path.
      *
      * @param permits the number to acquire, 1 to 900
-     * @param permitsMax the semaphore's total; all its users should pass the same value
+     * @param permitsMax the semaphore's total; if earlier holders or waiters have passed another value, the smallest applies
      * @throws IllegalArgumentException if an argument is invalid
      */
     public static LockSpec permits(String path, int permits, int permitsMax) {

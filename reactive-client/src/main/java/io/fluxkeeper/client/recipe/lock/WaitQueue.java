@@ -16,6 +16,7 @@ import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -131,15 +132,26 @@ final class WaitQueue {
     }
 
     private Mono<WatchSpec> scanQueue() {
-        return client.raw()
-                .childPages(ChildrenSpec.of(path))
-                .doOnNext(this::requireSameDirectory)
-                .takeUntil(page -> node.part().kind() == LockKind.PERMIT
-                        // Nodes behind ours in the queue cannot block our node.
-                        && page.names().contains(node.last().name()))
+        return pages().doOnNext(this::requireSameDirectory)
                 .concatMap(this::withoutPersistentChildren, 0)
                 .collect(() -> new QueueScan(node), QueueScan::add)
                 .flatMap(this::evaluate);
+    }
+
+    /** Lists the queue. A permit skips the later permits with its own prefix, because those cannot block it. */
+    private Flux<ServerReply.ChildNames> pages() {
+        Flux<ServerReply.ChildNames> all = client.raw().childPages(ChildrenSpec.of(path));
+        if (node.part().kind() != LockKind.PERMIT) {
+            return all;
+        }
+        String prefix = LockNodeName.permitPrefix(node.directory(), node.part().permitsMax());
+        Predicate<ServerReply.ChildNames> endsInLaterPermits = page -> page.more()
+                && page.names().contains(node.last().name())
+                && page.names().get(page.names().size() - 1).startsWith(prefix);
+        Flux<ServerReply.ChildNames> others =
+                client.raw().childPages(ChildrenSpec.of(path).after(prefix + "~"));
+        return all.takeUntil(endsInLaterPermits)
+                .concatMap(page -> endsInLaterPermits.test(page) ? others.startWith(page) : Flux.just(page), 0);
     }
 
     /**
@@ -222,6 +234,7 @@ final class WaitQueue {
 
         private int before;
         private int own;
+        private int permitLimit = Integer.MAX_VALUE;
         private boolean behindCurator;
         private boolean namesInOrder = true;
 
@@ -249,6 +262,7 @@ final class WaitQueue {
                 own++;
             } else if (nodeName.isBefore(place.first())) {
                 before++;
+                permitLimit = Math.min(permitLimit, nodeName.permitLimit());
                 behindCurator |= nodeName.needsTwins();
                 namesInOrder &= nodeName.name().compareTo(place.first().name()) < 0;
                 boolean bothShare =
@@ -261,7 +275,8 @@ final class WaitQueue {
 
         boolean hasPermits() {
             RecipeRequest.Target part = place.part();
-            return part.kind() == LockKind.PERMIT && before + part.permits() <= part.permitsMax();
+            return part.kind() == LockKind.PERMIT
+                    && before + part.permits() <= Math.min(part.permitsMax(), permitLimit);
         }
     }
 }
