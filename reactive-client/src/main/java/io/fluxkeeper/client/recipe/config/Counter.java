@@ -6,6 +6,7 @@ import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.math.BigDecimal;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -39,10 +40,25 @@ public final class Counter {
         Mono<Long> added = client.raw()
                 .multi(List.of(new RecipeOperation.Add(path, difference)))
                 .map(done -> ((OperationResult.Added) done.results().get(0)).value());
-        return Fallback.of(client)
-                .choose(
-                        added,
-                        () -> number.update(client.withCodec(Codec.json()), 0L, now -> Math.addExact(now, difference)));
+        return Fallback.of(client).choose(added, () -> addByUpdate(client, difference));
+    }
+
+    /** Decodes a {@code BigDecimal}, because decoding a {@code Long} would drop a fraction. */
+    private Mono<Long> addByUpdate(FluxkeeperClient client, long difference) {
+        return Setting.of(path.value(), BigDecimal.class)
+                .update(
+                        client.withCodec(Codec.json()),
+                        BigDecimal.ZERO,
+                        now -> BigDecimal.valueOf(Math.addExact(exact(now), difference)))
+                .map(BigDecimal::longValueExact);
+    }
+
+    private long exact(BigDecimal stored) {
+        try {
+            return stored.longValueExact();
+        } catch (ArithmeticException inexact) {
+            throw new InvalidSettingException(path.value(), "is not a 64-bit integer", inexact);
+        }
     }
 
     public Mono<Long> get(FluxkeeperClient client) {

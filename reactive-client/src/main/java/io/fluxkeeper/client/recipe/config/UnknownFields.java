@@ -59,6 +59,9 @@ final class UnknownFields {
     }
 
     private JsonNode merge(JsonNode stored, JsonNode before, JsonNode after) {
+        if (stored.isNumber() && before.equals(after)) {
+            return stored; // decoding may have rounded a number that the update did not change
+        }
         if (stored.isObject() && before.isObject() && after.isObject()) {
             ObjectNode merged = EXACT.createObjectNode();
             stored.fieldNames().forEachRemaining(name -> {

@@ -102,22 +102,31 @@ public final class Fence {
      * {@link RefusedException#failedOperation} also counts the {@link #checks}, which come first.
      *
      * <pre>{@code fence.run(multi -> multi.set("/balance", data, version))}</pre>
+     *
+     * @param operations must return the builder that it is given, because only that builder has the checks
      */
     public Mono<Outcome> run(UnaryOperator<MultiBuilder> operations) {
-        return fenced(multi -> operations.apply(multi).run()).map(done -> done.skip(checks.size()));
+        return fenced(operations, MultiBuilder::run).map(done -> done.skip(checks.size()));
     }
 
     /** @deprecated Use {@link #run}. */
     @Deprecated
     public Mono<ServerReply.MultiDone> write(UnaryOperator<MultiBuilder> operations) {
-        return fenced(multi -> operations.apply(multi).commit())
+        return fenced(operations, MultiBuilder::commit)
                 .map(done -> new ServerReply.MultiDone(
                         done.zxid(),
                         done.results().subList(checks.size(), done.results().size())));
     }
 
-    private <T> Mono<T> fenced(Function<MultiBuilder, Mono<T>> transaction) {
-        return Mono.defer(() -> transaction.apply(session.multi().addAll(checks)))
+    private <T> Mono<T> fenced(UnaryOperator<MultiBuilder> operations, Function<MultiBuilder, Mono<T>> submit) {
+        return Mono.defer(() -> {
+                    MultiBuilder checked = session.multi().addAll(checks);
+                    if (operations.apply(checked) != checked) {
+                        throw new IllegalArgumentException("a fenced write must return the builder that it was given;"
+                                + " another builder would not be fenced");
+                    }
+                    return submit.apply(checked);
+                })
                 .onErrorMap(this::isFenceFailure, lost -> new LeaseLostException(description, lost));
     }
 
