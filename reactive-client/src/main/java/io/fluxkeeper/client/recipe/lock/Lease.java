@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -17,6 +19,8 @@ import reactor.core.publisher.Sinks;
  * ends. {@link DistributedLock#using} manages the lease automatically.
  */
 public final class Lease implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+
     private final Grant grant;
     private final WorkScope scope;
     private final AtomicBoolean releasing = new AtomicBoolean();
@@ -24,6 +28,9 @@ public final class Lease implements AutoCloseable {
 
     /** Completes when the lock is lost or released. */
     private final Sinks.Empty<Void> ended = Sinks.empty();
+
+    /** Whether the holder has called {@link #over} or {@link #left}, and so can learn of a loss. */
+    private volatile boolean monitored;
 
     Lease(Grant grant) {
         this.grant = grant;
@@ -42,6 +49,7 @@ public final class Lease implements AutoCloseable {
      * How long the lock is guaranteed to be held without further contact with the service; zero when work must stop.
      */
     public Duration left() {
+        monitored = true;
         return releasing.get() || grant.isLost() ? Duration.ZERO : grant.timer.left();
     }
 
@@ -51,6 +59,7 @@ public final class Lease implements AutoCloseable {
      * another client may already hold the lock. Signals on Reactor's parallel scheduler or the client's event loop.
      */
     public Mono<Void> over() {
+        monitored = true;
         return Mono.firstWithSignal(ended.asMono(), grant.timer.awaitExpiry());
     }
 
@@ -61,6 +70,12 @@ public final class Lease implements AutoCloseable {
     public Mono<Void> release() {
         return Mono.defer(() -> {
             if (releasing.compareAndSet(false, true)) {
+                if (!monitored && (grant.isLost() || grant.timer.left().isZero())) {
+                    LOG.warn(
+                            "{} was lost before its release, so another holder may have overlapped; use"
+                                    + " DistributedLock.using, or stop the work when Lease.over() completes",
+                            grant.description);
+                }
                 scope.stopped()
                         .then(Mono.defer(() -> grant.release(this)))
                         .doOnTerminate(this::end)

@@ -190,7 +190,7 @@ public final class SharedQueue<T> {
         return Flux.defer(() -> {
             QueueConsumer consumer =
                     new QueueConsumer(client, new ConsumerSpec(layout, null, concurrency, false), rules);
-            return consumer.run(claim -> {
+            Flux<R> results = consumer.run(claim -> {
                 AtomicBoolean parsed = new AtomicBoolean();
                 return consumer.<R>attempt(
                         claim,
@@ -205,6 +205,7 @@ public final class SharedQueue<T> {
                             }
                         });
             });
+            return consumer.reportDropped(results);
         });
     }
 

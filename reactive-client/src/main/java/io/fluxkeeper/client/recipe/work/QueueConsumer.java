@@ -45,6 +45,9 @@ public final class QueueConsumer {
     private final AtomicInteger failuresInARow = new AtomicInteger();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
+    /** The number of results that the subscriber has not received, of elements whose removal has been submitted. */
+    private final AtomicInteger undelivered = new AtomicInteger();
+
     // Guarded by this object's monitor.
     private final Set<Claim> running = new LinkedHashSet<>();
     private final Set<Claim> slow = new HashSet<>();
@@ -100,13 +103,30 @@ public final class QueueConsumer {
         return claim.data()
                 .flatMapMany(data -> claim.<R>run(() -> work.apply(data.orElse(null)), rules.timeLimit()))
                 .collectList()
-                .flatMap(results -> claim.done().thenReturn(results))
+                .flatMap(results -> claim.done()
+                        .doFirst(() -> undelivered.addAndGet(results.size()))
+                        .doOnError(notRemoved -> undelivered.addAndGet(-results.size()))
+                        .thenReturn(results))
                 .doOnNext(results -> failuresInARow.set(0))
                 .onErrorResume(why -> !(why instanceof Claim.Lost), why -> {
                     failed.accept(why);
                     return countFailure(claim, why).then(Mono.empty());
                 })
                 .flatMapIterable(results -> results);
+    }
+
+    /** Logs a warning if the subscriber cancels before it has received the results of all removed elements. */
+    public <R> Flux<R> reportDropped(Flux<R> results) {
+        return results.doOnNext(result -> undelivered.decrementAndGet()).doOnCancel(() -> {
+            int dropped = undelivered.get();
+            if (dropped > 0) {
+                LOG.warn(
+                        "the consumer of {} was cancelled before it received {} results of finished elements, which are"
+                                + " not delivered again; process elements in the work, not in the subscriber",
+                        spec.queue().path(),
+                        dropped);
+            }
+        });
     }
 
     private Mono<Void> countFailure(Claim claim, Throwable why) {

@@ -4,9 +4,15 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.inspect.LockQueueView;
 import io.fluxkeeper.client.recipe.config.Counter;
+import io.fluxkeeper.client.recipe.config.Setting;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.Lease;
@@ -18,6 +24,7 @@ import io.fluxkeeper.client.recipe.queue.QueueFullException;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.TaskOutcome;
 import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
@@ -34,6 +41,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -306,5 +314,97 @@ class RecipeOptionsTest {
 
             assertThat(ensemble.await(RUN.progress(client).next()).done()).isOne();
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void permitsObeyTheStrictestPredecessor(int version) {
+        simulate(version, (ensemble, client) -> {
+            DistributedLock permit = DistributedLock.of(LockSpec.permits("/pool", 1, 3));
+            for (LockSpec first :
+                    List.of(LockSpec.exclusive("/pool"), LockSpec.shared("/pool"), LockSpec.permits("/pool", 2, 2))) {
+                Lease held = ensemble.await(DistributedLock.of(first).acquire(client));
+                var next = permit.acquire(client).toFuture();
+                ensemble.runFor(ofSeconds(1));
+                assertThat(next).isNotDone();
+                LockQueueView view = new LockQueueView(10);
+                ensemble.await(client.raw().listPage(ChildrenSpec.of("/pool"), true))
+                        .children()
+                        .forEach(view::add);
+                assertThat(view.participants()).last().matches(waiter -> !waiter.holds());
+                ensemble.await(held.release());
+                ensemble.runUntil(next::isDone);
+                ensemble.await(next.join().release());
+            }
+            assertThatThrownBy(() -> ensemble.await(DistributedLock.of("/pool")
+                            .using(client, outer -> permit.acquire(client))
+                            .then()))
+                    .isInstanceOf(LockReentryException.class);
+        });
+    }
+
+    @Test
+    void aFencedWriteRejectsAnotherBuilder() {
+        simulate(7, (ensemble, client) -> {
+            Lease lease = ensemble.await(DistributedLock.of("/lock").acquire(client));
+            assertThatThrownBy(() -> ensemble.await(
+                            lease.fence().run(given -> client.multi().check("/lock", -1))))
+                    .hasMessageContaining("must return the builder that it was given");
+        });
+    }
+
+    private record Rate(int rate, int burst) {}
+
+    @Test
+    void anUpdateKeepsAFractionThatItDoesNotChange() {
+        simulate(7, (ensemble, client) -> {
+            ensemble.await(client.at("/rate").put("{\"rate\":1.5,\"burst\":1}"));
+            ensemble.await(
+                    Setting.of("/rate", Rate.class).update(client, new Rate(0, 0), now -> new Rate(now.rate(), 2)));
+            assertThat(ensemble.await(client.at("/rate").get()).text()).isEqualTo("{\"rate\":1.5,\"burst\":2}");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aCounterRejectsAFraction(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(client.at("/count").put("1.5"));
+            assertThatThrownBy(() -> ensemble.await(Counter.of("/count").add(client, 1)))
+                    .hasMessage("/count is not a 64-bit integer");
+        });
+    }
+
+    private static List<String> logOf(Class<?> source, Runnable action) {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(source);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            action.run();
+        } finally {
+            logger.detachAppender(lines);
+        }
+        return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
+    void anUnnoticedLossOfALeaseIsLogged() {
+        Runnable scenario = () -> simulate(7, (ensemble, client) -> {
+            Lease lease = ensemble.await(DistributedLock.of("/lock").acquire(client));
+            ensemble.await(client.raw().deleteSubtree("/lock", true));
+            ensemble.runFor(ofSeconds(1));
+            ensemble.await(lease.release());
+        });
+        assertThat(logOf(Lease.class, scenario)).anyMatch(line -> line.contains("/lock was lost before its release"));
+    }
+
+    @Test
+    void droppedResultsOfAQueueAreLogged() {
+        Runnable scenario = () -> simulate(7, (ensemble, client) -> {
+            ensemble.await(QUEUE.put(client, 1));
+            ensemble.await(QUEUE.consume(client, 1, one -> Flux.just(one, one)).next());
+        });
+        assertThat(logOf(QueueConsumer.class, scenario)).anyMatch(line -> line.contains("received 1 results"));
     }
 }
