@@ -21,7 +21,7 @@ public final class Configuration {
                 .blockLast();
     }
 
-    /** The current version and all later ones, in order; "" if there is none. */
+    /** The current version and all later ones, in order; "" for a deletion. Waits while there is none. */
     static Flux<String> versions(FluxkeeperClient client) {
         return client.observe(ObserveSpec.znode("/config").includingData())
                 .ofType(TreeEvent.OfZnode.class)

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface StreamSpec {
     Routes.Route<? extends ClientRequest, WatchItem> route();
 
+    ZnodePath path();
+
     /**
      * The position at which the stream starts. If null, a watch starts with the next change, and an observation starts
      * with the current state.
@@ -40,6 +42,11 @@ public sealed interface StreamSpec {
         @Override
         public Routes.Route<? extends ClientRequest, WatchItem> route() {
             return Routes.WATCH;
+        }
+
+        @Override
+        public ZnodePath path() {
+            return spec.path();
         }
 
         @Override
@@ -77,6 +84,11 @@ public sealed interface StreamSpec {
         @Override
         public Routes.Route<? extends ClientRequest, WatchItem> route() {
             return Routes.OBSERVE;
+        }
+
+        @Override
+        public ZnodePath path() {
+            return spec.path();
         }
 
         @Override

@@ -316,6 +316,14 @@ public final class WatchSubscription implements Subscription {
             return;
         }
         if (resetting != null) {
+            if (position != null) {
+                LOG.warn(
+                        "{} of {} cannot resume after {} and restarts from the current state; a subscriber that ignores"
+                                + " TreeEvent.Reset misses the changes in between",
+                        spec.route().name(),
+                        spec.path(),
+                        position);
+            }
             resyncing = true;
             buffer.add(new TreeEvent.Reset(resetting.zxid()), position);
             resetting = null;
