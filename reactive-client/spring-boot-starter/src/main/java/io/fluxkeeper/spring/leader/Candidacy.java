@@ -6,9 +6,11 @@ import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,9 @@ final class Candidacy {
     private volatile Disposable candidacy = Disposables.disposed();
     private volatile boolean joined;
     private volatile @Nullable LeaderTask latest;
+
+    /** The tasks of earlier terms whose blocking methods were still running when the latest term began. */
+    private volatile List<LeaderTask> overrunning = List.of();
 
     Candidacy(FluxkeeperClient client, ZnodePath path, Consumer<Boolean> onChange) {
         this.client = client;
@@ -56,6 +61,9 @@ final class Candidacy {
 
     private LeaderTask begin(Term term, WorkScope scope) {
         LeaderTask leaderTask = new LeaderTask(term, scope);
+        overrunning = Stream.concat(overrunning.stream(), Stream.ofNullable(latest))
+                .filter(LeaderTask::isBlocking)
+                .toList();
         latest = leaderTask;
         onChange.accept(true);
         return leaderTask;
@@ -69,12 +77,14 @@ final class Candidacy {
     /**
      * Returns the task of the current term; empty if this instance is not the leader or its session lease has run out.
      * The lease check matters after a long process pause: another instance may already be the leader, although the
-     * timer that ends this term has not fired yet.
+     * timer that ends this term has not fired yet. Also empty for a method that has outlasted an earlier term, whose
+     * stale writes would otherwise pass the new term's fence.
      */
     Optional<LeaderTask> currentTask() {
         return Optional.ofNullable(latest)
                 .filter(leaderTask ->
-                        joined && !leaderTask.isOver() && !client.leaseLeft().isZero());
+                        joined && !leaderTask.isOver() && !client.leaseLeft().isZero())
+                .filter(leaderTask -> overrunning.stream().noneMatch(LeaderTask::runsOnCurrentThread));
     }
 
     /** Leaves the election in the background after {@link LeaderTask#awaitIdle}, or at once if not the leader. */

@@ -50,6 +50,14 @@ final class LeaderTask {
         return termEnded;
     }
 
+    synchronized boolean isBlocking() {
+        return !working.isEmpty();
+    }
+
+    synchronized boolean runsOnCurrentThread() {
+        return working.contains(Thread.currentThread());
+    }
+
     /**
      * Runs blocking work on this thread, which is interrupted if the term ends meanwhile. Leadership is released only
      * after the work has returned.

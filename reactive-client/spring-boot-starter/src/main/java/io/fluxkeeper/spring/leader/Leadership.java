@@ -111,7 +111,10 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return leaderTask(election).isPresent();
     }
 
-    /** The current term, for fencing writes or resigning; empty unless this instance is the leader. */
+    /**
+     * The current term, for fencing writes or resigning; empty unless this instance is the leader. A {@code void}
+     * {@link LeaderOnly} method never gets a later term than the one in which it began.
+     */
     public Optional<Term> term(String election) {
         return leaderTask(election).map(LeaderTask::term);
     }
