@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * An embedded peer. It runs the same code as a standalone server, and keeps its data on disk.
+ * An embedded peer. It runs the same code as a standalone server. Its data is deleted when it stops, unless you set a
+ * {@linkplain Builder#dataDirectory data directory}.
  *
  * <pre>{@code
  * FluxkeeperServer server = FluxkeeperServer.builder().start().block();
@@ -222,6 +224,11 @@ public final class FluxkeeperServer {
                 ServerConfig resolvedConfig = config;
                 if (resolvedConfig == null && !text.has(ConfigKey.DATA)) {
                     temporary = TemporaryDirectory.create();
+                    if (text.has(ConfigKey.ENSEMBLE)) {
+                        LoggerFactory.getLogger(FluxkeeperServer.class)
+                                .warn("This member of an ensemble has no data directory, so its data is deleted when it"
+                                        + " stops. Call dataDirectory() to keep the data");
+                    }
                 }
                 if (resolvedConfig == null) {
                     resolvedConfig = ServerConfig.of(withDefaults(temporary));
