@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine;
 
@@ -75,6 +76,10 @@ public final class Cli {
                 parsed.expandedArgs().forEach(argument -> SystemText.requireIntact(argument, "an argument"));
             } catch (IllegalArgumentException altered) {
                 return usageError(commandLine, String.valueOf(altered.getMessage()), console);
+            }
+            Optional<String> misplaced = ProgramArguments.error(parsed);
+            if (misplaced.isPresent()) {
+                return usageError(commandLine, misplaced.get(), console);
             }
             ProgramArguments.warning(parsed).ifPresent(console::printError);
             String mistaken = UsageErrors.hostAfterHelpError(parsed);

@@ -108,7 +108,7 @@ final class ExportCommand extends ServiceCommand {
         }
     }
 
-    /** Says what the export lacks, and returns whether that is more than ephemeral znodes. */
+    /** Says what the export lacks, and returns whether anything could not be read. */
     private boolean reportOmissions(FluxkeeperClient client) throws InterruptedException {
         Console console = environment().console();
         AtomicBoolean unreadable = new AtomicBoolean();
@@ -123,6 +123,13 @@ final class ExportCommand extends ServiceCommand {
                 + " is exported without its data, because the data is damaged on all reachable peers"));
         if (!ephemerals.isEmpty()) {
             console.printError("ephemeral znodes left out: " + ephemerals.size());
+        }
+        if (!withAcl && !strict) {
+            console.printError("ACLs are left out, so imported znodes are open to everybody; pass --acl to keep them");
+        }
+        if (client.root().resolve(path).isRoot()) {
+            console.printError("users, quotas and members (/zookeeper) and settings are left out, and containers and"
+                    + " TTL znodes become persistent; `fluxkeeper backup` keeps them");
         }
         return unreadable.get() || !masked.isEmpty() || !lost.isEmpty();
     }

@@ -169,4 +169,11 @@ class ExportCommandTest {
         assertThat(shell.run("export", "/not/there").err())
                 .startsWith("fluxkeeper: NO_NODE: /not/there does not exist");
     }
+
+    @Test
+    void exportNamesWhatItNeverCopies() {
+        shell.run("create", "/plain");
+        assertThat(shell.run("export", "/plain").err()).contains("ACLs are left out");
+        assertThat(shell.run("export", "--acl", "/").err()).contains("users, quotas", "become persistent");
+    }
 }

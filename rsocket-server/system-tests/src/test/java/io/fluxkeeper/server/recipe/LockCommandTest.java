@@ -177,4 +177,11 @@ class LockCommandTest {
         assertThat(code[0]).isEqualTo(130);
         assertThat(logged()).isEqualTo("started\nstopped\n");
     }
+
+    @ParameterizedTest
+    @CsvSource({"lock /a true --leave-background", "lock /a true -s -E 5", "mirror --once /a file true --delete"})
+    void otherOptionsAfterTheProgramAreUsageErrors(String line) {
+        assertThat(run(line.split(" "))).isEqualTo(2);
+        assertThat(said.toString(UTF_8)).contains("must come before the program's name");
+    }
 }
