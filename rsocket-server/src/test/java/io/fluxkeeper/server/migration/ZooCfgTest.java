@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -281,9 +282,21 @@ class ZooCfgTest {
     void debiansScriptsAreRead(String script) throws IOException {
         Path conf = Files.createDirectories(directory.resolve("etc/zookeeper/conf"));
         Files.createDirectories(directory.resolve("etc/default"));
-        Files.writeString(conf.resolve("environment"), "NAME=zookeeper\nJAVA_OPTS=\"\"");
+        Files.writeString(conf.resolve("environment"), """
+                ZOOMAIN=org.apache.zookeeper.server.quorum.QuorumPeerMain
+                ZOOCFG=/etc/zookeeper/conf/zoo.cfg
+                ZOO_LOG4J_PROP=INFO,ROLLINGFILE
+                JAVA_OPTS=""
+
+                # A comment that names `zkCli.sh`
+                JAVA=/usr/bin/java
+                CLASSPATH="/etc/zookeeper/conf:/usr/share/java/zookeeper.jar"
+                """);
+        Files.writeString(directory.resolve("etc/default/zookeeper"), "#JAVA_OPTS=\"\"\n");
         Files.writeString(
-                directory.resolve("etc/" + script), "JAVA_OPTS='-Dzookeeper.sessionRequireClientSASLAuth=true'");
+                directory.resolve("etc/" + script),
+                "JAVA_OPTS='-Dzookeeper.sessionRequireClientSASLAuth=true'",
+                StandardOpenOption.APPEND);
         assertThat(config(converted(Files.writeString(conf.resolve("zoo.cfg"), "clientPort=2181")))
                         .access()
                         .required())
