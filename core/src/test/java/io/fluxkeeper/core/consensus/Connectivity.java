@@ -36,6 +36,9 @@ public record Connectivity(int peers, int bits) {
 
     @Override
     public String toString() {
-        return ids().stream().map(peer -> peer + "-" + neighbours(peer)).toList().toString();
+        return ids().stream()
+                .map(peer -> peer + "-" + neighbours(peer))
+                .toList()
+                .toString();
     }
 }

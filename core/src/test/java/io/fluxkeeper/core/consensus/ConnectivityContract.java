@@ -39,7 +39,9 @@ public abstract class ConnectivityContract {
         assertThat(cluster.leader()).isSameAs(hub);
         Zxid next = cluster.commit("after");
         assertThat(cluster.host(4).appliedZxids()).endsWith(next);
-        assertThat(hub.applied()).filteredOn(entry -> entry.payload().length > 0).hasSize(missed + 1);
+        assertThat(hub.applied())
+                .filteredOn(entry -> entry.payload().length > 0)
+                .hasSize(missed + 1);
     }
 
     @Test
@@ -124,7 +126,8 @@ public abstract class ConnectivityContract {
             Zxid next = cluster.commit("after");
             assertThat(graph.neighbours(cluster.leader().id()))
                     .as("%s", cluster.hosts())
-                    .allSatisfy(id -> assertThat(cluster.host(id).appliedZxids()).endsWith(next));
+                    .allSatisfy(
+                            id -> assertThat(cluster.host(id).appliedZxids()).endsWith(next));
         } else {
             assertThat(cluster.hosts()).noneMatch(BroadcastHost::isServing);
         }

@@ -108,7 +108,9 @@ public final class RandomRun {
             cluster.isolate(a);
         } else if (cluster.ids.size() > 3 && random.nextInt(3) == 0) { // only one peer can lead
             cluster.healAll();
-            cluster.hosts().stream().filter(host -> host != a).forEach(host -> cluster.isolate(host, other -> !other.equals(a.id())));
+            cluster.hosts().stream()
+                    .filter(host -> host != a)
+                    .forEach(host -> cluster.isolate(host, other -> !other.equals(a.id())));
         } else {
             cluster.cut(a, b);
         }

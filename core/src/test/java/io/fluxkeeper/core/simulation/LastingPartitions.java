@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.simulation;
 
-import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Connectivity;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.simulation.check.Violation;
 import java.util.List;
 
@@ -60,7 +60,8 @@ final class LastingPartitions {
                 .map(peer -> peer.id)
                 .toList();
         boolean possible = voters.stream()
-                .anyMatch(peer -> graph.neighbours(peer).stream().filter(voters::contains).count() >= graph.peers() / 2);
+                .anyMatch(peer ->
+                        graph.neighbours(peer).stream().filter(voters::contains).count() >= graph.peers() / 2);
         for (int ticks = 0; !committed; ticks++) {
             if (ticks == COMMIT_TICKS_MAX) {
                 if (possible) {
@@ -69,7 +70,8 @@ final class LastingPartitions {
                 return;
             }
             simulation.peersUp().stream()
-                    .filter(peer -> peer.view().status().role() == Role.LEADING && peer.view().status().serving())
+                    .filter(peer -> peer.view().status().role() == Role.LEADING
+                            && peer.view().status().serving())
                     .forEach(this::openSessionAt);
             simulation.oneTick();
             simulation.faults().bringBack();

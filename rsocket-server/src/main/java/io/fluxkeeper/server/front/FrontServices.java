@@ -26,7 +26,15 @@ public record FrontServices(
         RequestObservers requestObservers) {
     /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
-        return of(mailbox, port, limits, FileLimit.NONE, operators, AccessSettings.DEFAULT, PortTls.OFF, RequestObservers.NONE);
+        return of(
+                mailbox,
+                port,
+                limits,
+                FileLimit.NONE,
+                operators,
+                AccessSettings.DEFAULT,
+                PortTls.OFF,
+                RequestObservers.NONE);
     }
 
     public static FrontServices of(

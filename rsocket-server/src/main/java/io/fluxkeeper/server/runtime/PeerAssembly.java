@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.runtime;
 
-import io.fluxkeeper.server.front.FileLimit;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -51,6 +50,7 @@ import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.config.TlsSettings;
 import io.fluxkeeper.server.config.TlsUse;
 import io.fluxkeeper.server.front.ClientLimits;
+import io.fluxkeeper.server.front.FileLimit;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Operators;

@@ -38,9 +38,13 @@ class OperatorTokenTest {
                 String body = HttpClient.newHttpClient()
                         .send(request, HttpResponse.BodyHandlers.ofString())
                         .body();
-                assertThat(body).contains(
+                assertThat(body)
+                        .contains(
                                 first.clientAddress().toString(),
-                                ensemble.peer(new PeerId(2)).orElseThrow().clientAddress().toString())
+                                ensemble.peer(new PeerId(2))
+                                        .orElseThrow()
+                                        .clientAddress()
+                                        .toString())
                         .doesNotContain("\"failure\"");
             }
 

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.zab;
 
-import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.LogPosition;
 
 /**
  * The candidate that a vote is for. The highest epoch wins, then the highest zxid, then the highest id.

@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.consensus.zab;
 
-import io.fluxkeeper.core.consensus.Input;
-import java.util.Comparator;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -129,7 +129,8 @@ final class FastLeaderElection implements ZabRole {
     /** Stands for election or withdraws, after this peer's connections or log have changed. Returns whether it did. */
     private boolean reconsider() {
         Candidate own = firstVote();
-        boolean changes = own == null ? votesForItself() && !peer.reachesQuorum() : vote == null || own.compareTo(vote) > 0;
+        boolean changes =
+                own == null ? votesForItself() && !peer.reachesQuorum() : vote == null || own.compareTo(vote) > 0;
         if (changes) {
             adopt(own);
         }
@@ -438,7 +439,10 @@ final class FastLeaderElection implements ZabRole {
 
     @Override
     public void onLogOffer(PeerId from, ZabMessage.LogOffer offer) {
-        if (votesForItself() && peer.bootstrap.isVoter(from) && peer.voterTracker.trusts(from) && sharesConfiguration(from)) {
+        if (votesForItself()
+                && peer.bootstrap.isVoter(from)
+                && peer.voterTracker.trusts(from)
+                && sharesConfiguration(from)) {
             yields = false; // the sender cannot lead, so a slow leader is better than none
             reconsider();
             catchUp.onOffer(from, offer);

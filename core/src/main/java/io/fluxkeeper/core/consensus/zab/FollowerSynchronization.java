@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.consensus.zab;
 
-import java.util.function.ObjLongConsumer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
@@ -8,6 +7,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.OptionalLong;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**

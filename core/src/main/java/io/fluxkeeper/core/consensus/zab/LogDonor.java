@@ -36,7 +36,8 @@ final class LogDonor implements Synchronization.Sender {
         forget(from);
         ZabFollower receiver = new ZabFollower(
                 from,
-                new ZabMessage.FollowerInfo(peer.bootstrap.ensembleId(), request.session().join(), 0, true),
+                new ZabMessage.FollowerInfo(
+                        peer.bootstrap.ensembleId(), request.session().join(), 0, true),
                 peer.now());
         receiver.last = request.last();
         receiver.lastChain = request.chain();

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.consensus.zab;
 
-import java.util.Collection;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
@@ -8,6 +7,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
+import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -134,11 +134,7 @@ final class Synchronization {
         peer.sendNow(
                 follower.id(),
                 new ZabMessage.Snap(
-                        sender.sessionOf(follower),
-                        pinned.transfer(),
-                        pinned.zxid(),
-                        pinned.chain(),
-                        pinned.digest()));
+                        sender.sessionOf(follower), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
         startAt(follower, pinned.zxid());
     }
 

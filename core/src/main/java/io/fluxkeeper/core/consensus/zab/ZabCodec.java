@@ -170,7 +170,9 @@ public final class ZabCodec implements PeerMessageCodec {
 
         @Override
         public void onLogOffer(PeerId from, ZabMessage.LogOffer offer) {
-            out.writeByte(LOG_OFFER).writeLong(offer.currentEpoch()).writeLong(offer.last().value());
+            out.writeByte(LOG_OFFER)
+                    .writeLong(offer.currentEpoch())
+                    .writeLong(offer.last().value());
         }
 
         @Override

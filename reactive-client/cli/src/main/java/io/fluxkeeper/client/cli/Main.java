@@ -1,8 +1,8 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.link.process.Signals;
 import io.fluxkeeper.client.cli.job.Interruption;
 import io.fluxkeeper.client.cli.job.JobSupervisor;
+import io.fluxkeeper.link.process.Signals;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

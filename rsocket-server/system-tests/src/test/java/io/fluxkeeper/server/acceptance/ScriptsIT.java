@@ -112,6 +112,7 @@ class ScriptsIT extends ShellScripts {
         put("/a", "kept");
         succeeds("""
     fluxkeeper backup - --admin $ADMIN --token-file $TOKEN | gzip > saved.gz
+    (fluxkeeper server extract saved.gz /a 2>&1 || true) | grep gunzip
     gunzip saved.gz
     fluxkeeper server extract saved /a | grep kept
     """);

@@ -256,7 +256,8 @@ class ApiDocumentTest {
                     && !(relayed.request() instanceof ClientRequest.Relay)) {
                 out.reply(
                         relayed.handle(),
-                        read(ServerReply.Relayed.class, example.answers().get(0)).measured());
+                        read(ServerReply.Relayed.class, example.answers().get(0))
+                                .measured());
             } else if (input instanceof ReplicaInput.Requested requested) {
                 ApiDocument.Block answer = example.request().route().equals(PipelineFormat.ROUTE)
                         ? entry(example.answers().get(0), asked.getAndIncrement())

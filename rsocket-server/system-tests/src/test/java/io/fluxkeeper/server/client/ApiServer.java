@@ -2,9 +2,8 @@ package io.fluxkeeper.server.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fluxkeeper.core.memory.WatchBudget;
-import java.util.concurrent.atomic.AtomicLong;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -33,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.Assertions;
 import reactor.core.publisher.Mono;
