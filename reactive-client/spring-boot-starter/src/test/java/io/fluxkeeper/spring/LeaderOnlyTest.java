@@ -5,6 +5,7 @@ import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.spring.leader.Leadership;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.spring.leader.LeaderOnly;
@@ -162,6 +163,30 @@ class LeaderOnlyTest {
         assertThat(cancelled).isTrue();
         eventually(() -> assertThat(jobs.changes()).containsExactly(true, false, true));
         assertThat(runs(instance)).isTrue();
+    }
+
+    @Test
+    void aMethodThatOutlastsItsTermDoesNotGetTheNextOne() {
+        ApplicationContext instance = leader();
+        Jobs jobs = instance.getBean(Jobs.class);
+        Leadership leadership = instance.getBean(Leadership.class);
+        CompletableFuture<Void> reelected = new CompletableFuture<>();
+        CompletableFuture<Boolean> gotTerm = new CompletableFuture<>();
+        CompletableFuture<Boolean> stale = workUntilInterrupted(jobs, () -> {
+            reelected.join();
+            gotTerm.complete(leadership.term("default").isPresent());
+        });
+
+        stage.client.raw().deleteSubtree("/leaders/shop/default").blockLast();
+        try {
+            eventually(() -> assertThat(jobs.changes()).containsExactly(true, false, true));
+            assertThat(leadership.term("default")).isPresent();
+        } finally {
+            reelected.complete(null);
+        }
+
+        assertThat(stale).succeedsWithin(PATIENCE);
+        assertThat(gotTerm).isCompletedWithValue(false);
     }
 
     @Test

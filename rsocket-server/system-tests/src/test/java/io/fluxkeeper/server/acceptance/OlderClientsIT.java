@@ -133,6 +133,7 @@ class OlderClientsIT extends Installation {
             await().untilAsserted(() -> assertThat(seen).containsExactly("/a/closed/open"));
             assertThat(client.getAllChildrenNumber("/a")).isEqualTo(2);
             assertThat(exchange("cons", zooKeeperPorts.get(0))).contains(Long.toHexString(client.getSessionId()));
+            assertThat(exchange("stat", zooKeeperPorts.get(0))).contains("Clients:", "/127.0.0.1:");
         }
     }
 }
