@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Three peers in separate local processes. They use Zab unless {@code -Dfault.consensus} names another algorithm. */
+/** Peers, normally three, in separate local processes. They use Zab unless {@code -Dfault.consensus} names another algorithm. */
 final class ProcessEnsemble implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
@@ -60,12 +60,16 @@ final class ProcessEnsemble implements AutoCloseable {
     }
 
     private ProcessEnsemble(boolean proxies, String consensus, Path directory, String... more) {
+        this(3, proxies, consensus, directory, more);
+    }
+
+    private ProcessEnsemble(int size, boolean proxies, String consensus, Path directory, String... more) {
         List<String> flags = new ArrayList<>(List.of(more));
         flags.addAll(List.of("--consensus", consensus));
-        ports = TestPorts.take(6);
-        for (int id = 1; id <= 3; id++) {
+        ports = TestPorts.take(2 * size);
+        for (int id = 1; id <= size; id++) {
             StringBuilder ensemble = new StringBuilder();
-            for (int other = 1; other <= 3; other++) {
+            for (int other = 1; other <= size; other++) {
                 int port = ports.get(other - 1);
                 if (proxies && other < id) {
                     FaultyProxy proxy = new FaultyProxy(port);
@@ -73,9 +77,10 @@ final class ProcessEnsemble implements AutoCloseable {
                     port = proxy.port();
                 }
                 ensemble.append(other == 1 ? "" : ",")
-                        .append(other + "=127.0.0.1:" + port + ":" + ports.get(other + 2));
+                        .append(other + "=127.0.0.1:" + port + ":" + ports.get(size + other - 1));
             }
-            peers.add(new ServerProcess(id, ensemble.toString(), "127.0.0.1:" + ports.get(id + 2), directory, flags));
+            peers.add(new ServerProcess(
+                    id, ensemble.toString(), "127.0.0.1:" + ports.get(size + id - 1), directory, flags));
         }
     }
 
@@ -84,7 +89,11 @@ final class ProcessEnsemble implements AutoCloseable {
         return new ProcessEnsemble(true, CONSENSUS, directory, more).started(peer -> {});
     }
 
-    /** The proxies on the two links of that peer. */
+    static ProcessEnsemble behindProxies(int size, String consensus, Path directory, String... more) {
+        return new ProcessEnsemble(size, true, consensus, directory, more).started(peer -> {});
+    }
+
+    /** The proxies on the links of that peer. */
     List<FaultyProxy> linksOf(ServerProcess peer) {
         return links.stream()
                 .filter(link -> link.dialling() == peer.id || link.dialled() == peer.id)
@@ -136,7 +145,8 @@ final class ProcessEnsemble implements AutoCloseable {
         try {
             Awaitility.await(what)
                     .atMost(PATIENCE)
-                    .pollInterval(Duration.ofMillis(20))
+                    .pollInterval(
+                            Duration.ofMillis(150)) // each poll connects a client, and competes with starting peers
                     .until(condition);
         } catch (ConditionTimeoutException late) {
             throw new AssertionError(late.getMessage() + saidByAll(), late);
