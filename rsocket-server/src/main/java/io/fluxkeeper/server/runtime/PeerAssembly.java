@@ -321,10 +321,11 @@ public final class PeerAssembly implements PeerComponents {
 
     /**
      * Runs an in-memory failover of the configured algorithm ({@link JvmWarmup}), so that its code is loaded and
-     * compiled before a real failover. Skipped for a single peer. Blocks for about a second.
+     * compiled before a real failover. Skipped for a single peer, and if the system property {@code fluxkeeper.skipWarmup}
+     * is true, which suits tests that start hundreds of short-lived peers. Blocks for about a second.
      */
     public static void warmUp(ServerConfig config) {
-        if (config.isAlone()) {
+        if (config.isAlone() || Boolean.getBoolean("fluxkeeper.skipWarmup")) {
             return;
         }
         try {

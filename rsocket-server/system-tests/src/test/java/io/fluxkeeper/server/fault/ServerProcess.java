@@ -123,6 +123,9 @@ final class ServerProcess {
             List<String> whole = new ArrayList<>(launcher);
             whole.addAll(command);
             whole.addAll(launcher.size() + 1, classOptions());
+            if (TIERS.endsWith("=1") && !usesShippedOptions && classes == null) {
+                whole.add(launcher.size() + 1, "-Dfluxkeeper.skipWarmup=true"); // only timed runs gain from it
+            }
             if (usesShippedOptions) {
                 whole.addAll(launcher.size() + 1, shippedOptions());
             }
