@@ -90,7 +90,7 @@ public abstract class ConnectivityContract {
 
     /** Each graph gets one old leader, or all five with {@code -Dgraphs.leaders=5}. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     @Timeout(600)
     void everyGraphOfFiveVotersCommitsIfItCan() {
         everyGraph(5, Integer.getInteger("graphs.leaders", 1));

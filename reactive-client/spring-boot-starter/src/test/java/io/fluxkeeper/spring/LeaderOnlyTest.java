@@ -5,10 +5,10 @@ import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fluxkeeper.spring.leader.Leadership;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.spring.leader.LeaderOnly;
+import io.fluxkeeper.spring.leader.Leadership;
 import io.fluxkeeper.spring.leader.LeadershipChangedEvent;
 import java.util.List;
 import java.util.concurrent.CancellationException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.simulation.mutant.SourceEdit;
 import java.io.File;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -23,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that each check of {@link RecipeChaos} can fail, by running it with a deliberate bug in the service or the client. */
-@Tag("slow")
 class RecipeMutantsTest {
     private static final int SEEDS_MAX = 40;
     private static final String CORE = "../core/src/main/java/io/fluxkeeper/core/";
@@ -84,13 +84,23 @@ class RecipeMutantsTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
+    void theMutantStillApplies(Mutant mutant) throws IOException {
+        assertThat(mutated(mutant)).isNotEqualTo(Files.readString(Path.of(mutant.file() + ".java")));
+    }
+
+    private static String mutated(Mutant mutant) throws IOException {
+        String source = Files.readString(Path.of(mutant.file() + ".java"));
+        return SourceEdit.replace(mutant.bug(), source, mutant.find(), mutant.replacement());
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("mutants")
     @Timeout(900)
     void theSimulationNoticesTheBug(Mutant mutant, @TempDir Path classes) throws Exception {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         Path original = Path.of(mutant.file() + ".java");
-        Path source = Files.writeString(
-                classes.resolve(original.getFileName()),
-                SourceEdit.replace(mutant.bug(), Files.readString(original), mutant.find(), mutant.replacement()));
+        Path source = Files.writeString(classes.resolve(original.getFileName()), mutated(mutant));
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(
                                 null,
