@@ -125,6 +125,7 @@ class FloodIT {
         }
     }
 
+    @Tag("long")
     @TestFactory
     Stream<DynamicTest> thePeerAndItsOtherClientsSurvive() {
         List<DynamicTest> tests = new ArrayList<>();
