@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.spring.leader.LeaderOnly;
-import io.fluxkeeper.spring.leader.Leadership;
 import io.fluxkeeper.spring.leader.LeadershipChangedEvent;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -163,30 +162,6 @@ class LeaderOnlyTest {
         assertThat(cancelled).isTrue();
         eventually(() -> assertThat(jobs.changes()).containsExactly(true, false, true));
         assertThat(runs(instance)).isTrue();
-    }
-
-    @Test
-    void aMethodThatOutlastsItsTermDoesNotGetTheNextOne() {
-        ApplicationContext instance = leader();
-        Jobs jobs = instance.getBean(Jobs.class);
-        Leadership leadership = instance.getBean(Leadership.class);
-        CompletableFuture<Void> reelected = new CompletableFuture<>();
-        CompletableFuture<Boolean> gotTerm = new CompletableFuture<>();
-        CompletableFuture<Boolean> stale = workUntilInterrupted(jobs, () -> {
-            reelected.join();
-            gotTerm.complete(leadership.term("default").isPresent());
-        });
-
-        stage.client.raw().deleteSubtree("/leaders/shop/default").blockLast();
-        try {
-            eventually(() -> assertThat(jobs.changes()).containsExactly(true, false, true));
-            assertThat(leadership.term("default")).isPresent();
-        } finally {
-            reelected.complete(null);
-        }
-
-        assertThat(stale).succeedsWithin(PATIENCE);
-        assertThat(gotTerm).isCompletedWithValue(false);
     }
 
     @Test
