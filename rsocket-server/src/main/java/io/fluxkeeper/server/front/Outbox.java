@@ -24,6 +24,9 @@ public final class Outbox {
     /** Flushes to run at the end of the batch. Confined to the event loop. */
     private final List<Runnable> unflushed = new ArrayList<>();
 
+    /** Whether a running or scheduled task will run {@link #unflushed}. Confined to the event loop. */
+    private boolean flushDue;
+
     /**
      * Creates the outbox of an event loop.
      *
@@ -50,6 +53,10 @@ public final class Outbox {
     void submit() {
         List<Runnable> batch = pending;
         pending = new ArrayList<>(Math.max(10, batch.size()));
+        execute(batch);
+    }
+
+    private void execute(List<Runnable> batch) {
         try {
             loop.execute(() -> runAll(batch));
         } catch (RejectedExecutionException stopped) {
@@ -57,15 +64,26 @@ public final class Outbox {
         }
     }
 
-    /** Runs the task after all output of the current batch. Call on the event loop, from an output task. */
+    /**
+     * Runs the task after all output of the current batch. Output that no batch produced, such as the result of a login,
+     * is flushed in the event loop's next turn. Call on the event loop.
+     */
     public void flushLater(Runnable flush) {
         unflushed.add(flush);
+        if (!flushDue) {
+            flushDue = true;
+            execute(List.of());
+        }
     }
 
     private void runAll(List<Runnable> batch) {
+        flushDue = true;
         batch.forEach(Outbox::run);
-        unflushed.forEach(Outbox::run);
+        for (int i = 0; i < unflushed.size(); i++) { // a flush may schedule another
+            run(unflushed.get(i));
+        }
         unflushed.clear();
+        flushDue = false;
     }
 
     private static void run(Runnable output) {
