@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
@@ -171,7 +172,7 @@ public final class ZnodeHandle {
 
     /**
      * Reads all children at one point in time, sorted by name; empty if the znode does not exist. Holds them all in
-     * memory.
+     * memory. Like {@link #get}, it fails if a value is damaged on all peers.
      */
     public Flux<Znode> children() {
         return state(ObserveSpec.subtree(path.value()).downTo(1))
@@ -188,7 +189,19 @@ public final class ZnodeHandle {
                 .then(Mono.using(
                         () -> client.cache(spec.includingData().untilExact()), ZnodeCache::ready, ZnodeCache::close))
                 .flatMapIterable(cache -> cache.znodes().values())
-                .map(cached -> new Znode(cached.path(), cached.stat(), cached.data()));
+                .map(ZnodeHandle::withData);
+    }
+
+    /** A stream omits a lost value. Passing that on as null would let a copy or an update store it. */
+    private static Znode withData(ZnodeCache.Cached cached) {
+        if (cached.data() == null && cached.stat().dataLength() > 0) {
+            throw new RefusedException(ServerReply.Refused.at(
+                    cached.stat().mzxid(),
+                    ErrorCode.SYSTEM_ERROR,
+                    cached.path().value(),
+                    "the data of " + cached.path() + " is damaged, and no reachable peer has a copy"));
+        }
+        return new Znode(cached.path(), cached.stat(), cached.data());
     }
 
     /**

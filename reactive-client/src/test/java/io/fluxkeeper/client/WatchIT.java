@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -263,6 +265,20 @@ class WatchIT {
         ChangePosition position = event.position();
         return event.getClass().getSimpleName() + " " + event.zxid().counter() + " "
                 + (position == null ? null : position.zxid().counter());
+    }
+
+    @Test
+    void aSubtreeReadFailsInsteadOfReturningALostValueAsNull() {
+        Stat lost = new Stat(zxid(3), zxid(3), 1, 1, 0, 0, 0, SessionId.NONE, 9, 0, zxid(3));
+        StepVerifier.create(scene.connect().at("/a").subtree())
+                .then(() -> {
+                    TestServer.Received<Observe> observe = server.expect(Observe.class);
+                    observe.send(new WatchItem.Reset(zxid(5)));
+                    observe.send(new WatchItem.Present(zxid(5), ZnodePath.of("/a"), lost, null));
+                    observe.send(new WatchItem.Exact(zxid(5)));
+                })
+                .expectErrorMessage("SYSTEM_ERROR: the data of /a is damaged, and no reachable peer has a copy")
+                .verify(PATIENCE);
     }
 
     @Test
