@@ -17,9 +17,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -69,6 +74,35 @@ class LeaderOnlyTest {
 
         int ticks() {
             return ticks.get();
+        }
+    }
+
+    static class CallsItself {
+        @Autowired
+        private ObjectProvider<CallsItself> proxy;
+
+        @LeaderOnly
+        void run() {}
+
+        void directly() {
+            run();
+        }
+
+        void throughALambdaAndAHelper() {
+            Mono.fromRunnable(() -> helper()).subscribe();
+        }
+
+        private void helper() {
+            run();
+        }
+
+        @LeaderOnly
+        void guardedCaller() {
+            helper();
+        }
+
+        void throughTheProxy() {
+            proxy.getObject().run();
         }
     }
 
@@ -189,6 +223,17 @@ class LeaderOnlyTest {
         instance.start();
 
         eventually(() -> assertThat(runs(instance)).isTrue());
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void startupNamesTheMethodsThatBypassTheGuard(CapturedOutput output) {
+        stage.start(CallsItself.class, "logging.level.io.fluxkeeper.spring=warn");
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("runs on every instance")))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("CallsItself.directly calls"),
+                        line -> assertThat(line).contains("CallsItself.throughALambdaAndAHelper calls"));
     }
 
     @Test

@@ -1,8 +1,11 @@
 package io.fluxkeeper.spring.leader;
 
 import io.fluxkeeper.spring.SetupException;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,6 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -28,6 +33,7 @@ import reactor.core.publisher.Mono;
 
 /** Finds {@link LeaderOnly} methods, joins their elections, and proxies their beans. */
 final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyPostProcessor.class);
     private static final Set<Class<?>> RETURN_TYPES = Set.of(void.class, Mono.class, Flux.class, Publisher.class);
 
     /** Empty if Fluxkeeper is disabled. Resolved lazily, because post-processors are created before all other beans. */
@@ -57,10 +63,14 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     public Object postProcessAfterInitialization(Object bean, String name) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         if (isEligible(type)) {
+            Class<?> userClass = ClassUtils.getUserClass(type);
+            List<Method> guarded = new ArrayList<>();
             ReflectionUtils.doWithMethods(
-                    ClassUtils.getUserClass(type),
-                    this::register,
+                    userClass,
+                    guarded::add,
                     method -> !method.isBridge() && AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
+            guarded.forEach(this::register);
+            warnOfSelfCalls(userClass, guarded);
         }
         Object proxy = super.postProcessAfterInitialization(bean, name);
         Advisor guard = Objects.requireNonNull(advisor);
@@ -81,6 +91,21 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
             if (i == chain.length - 1 || chain[i].getAdvice() instanceof AsyncExecutionInterceptor) {
                 proxy.addAdvisor(i + 1, guard);
             }
+        }
+    }
+
+    /** This is no error, because the caller may check leadership itself. */
+    private static void warnOfSelfCalls(Class<?> type, List<Method> guarded) {
+        try {
+            for (String caller : SelfCalls.find(type, guarded)) {
+                LOG.warn(
+                        "{}.{} calls a @LeaderOnly method of its own bean. Such a call is not guarded, so the method"
+                                + " runs on every instance. Annotate the caller too, or move the method to another bean",
+                        type.getName(),
+                        caller);
+            }
+        } catch (IOException | IllegalArgumentException unreadable) {
+            LOG.warn("Cannot check {} for unguarded calls: {}", type.getName(), unreadable.toString());
         }
     }
 
