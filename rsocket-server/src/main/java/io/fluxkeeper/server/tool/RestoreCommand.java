@@ -65,8 +65,9 @@ public final class RestoreCommand extends Tool {
                             new MvStateStores(files, config.id()),
                             options)
                     .run(new BackupFile(file));
-            return "restored the state at " + meta.applied() + " into " + config.data() + ": start peer " + config.id()
-                    + " now with --consensus=" + config.consensus()
+            return "restored the state at " + meta.applied() + " into " + config.data()
+                    + ". Once the old peers have been stopped for the longest session timeout, so that their lock holders have"
+                    + " given up, start peer " + config.id() + " with --consensus=" + config.consensus()
                     + (config.isAlone()
                             ? ""
                             : ". Then start the other peers; their data directories must be empty or restored"

@@ -141,6 +141,9 @@ final class ImportCommand extends ServiceCommand {
                 environment().console().printError(unreadable + "; " + written + " znodes were imported");
                 return Cli.REFUSED;
             }
+            if (written.get() == 0) {
+                environment().console().printError("nothing was imported, because the input is empty");
+            }
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
             return counters.hasFailed() ? Cli.REFUSED : Cli.OK;
         } catch (IOException failure) {

@@ -79,6 +79,11 @@ class ExportCommandTest {
     }
 
     @Test
+    void importReportsAnEmptyInput() {
+        assertThat(shell.withInput("\n", "import", "-").err()).contains("nothing was imported");
+    }
+
+    @Test
     void importStopsAtTheFirstRejectedLine() {
         shell.run("create", "-p", "/stop/there");
         String many = IntStream.range(0, 250)
