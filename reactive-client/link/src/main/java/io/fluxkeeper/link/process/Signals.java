@@ -1,11 +1,9 @@
 package io.fluxkeeper.link.process;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import org.jspecify.annotations.Nullable;
 
 /** Handles POSIX signals. Uses {@code sun.misc.Signal} by reflection, because the compiler's warning cannot be suppressed. */
 public final class Signals {
@@ -18,49 +16,55 @@ public final class Signals {
      * @return an action that restores the previous handler
      */
     public static Runnable handle(String name, Runnable handler) {
-        try {
-            Class<?> signalType = Class.forName("sun.misc.Signal");
-            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-            Method install = signalType.getMethod("handle", signalType, handlerType);
-            Object signal = signalType.getConstructor(String.class).newInstance(name);
-            MethodHandle run = MethodHandles.publicLookup()
-                    .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
-                    .bindTo(handler);
-            Object previous = install.invoke(
-                    null,
-                    signal,
-                    MethodHandleProxies.asInterfaceInstance(
-                            handlerType, MethodHandles.dropArguments(run, 0, signalType)));
-            return () -> restore(install, signal, previous);
-        } catch (InvocationTargetException unavailable) {
-            return () -> {};
-        } catch (ReflectiveOperationException missing) {
-            throw new IllegalStateException("handling signals requires the Java module jdk.unsupported", missing);
-        }
+        // Every command pays for this at startup, and a plain proxy is cheaper to make than one of a method handle.
+        InvocationHandler onSignal = (proxy, method, arguments) -> {
+            if (method.getDeclaringClass() == Object.class) {
+                return method.invoke(handler, arguments);
+            }
+            handler.run();
+            return null;
+        };
+        Object previous = install(
+                name, Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {handlerType()}, onSignal));
+        return previous == null ? () -> {} : () -> install(name, previous);
     }
 
     /** Gives the signal the operating system's default action. Returns false if the signal is ignored or unavailable. */
     public static boolean useDefaultAction(String name) {
+        Object previous = install(name, nativeHandler("SIG_DFL"));
+        return previous != null && !previous.equals(nativeHandler("SIG_IGN"));
+    }
+
+    /** Returns the previous handler; null if the signal is unavailable. */
+    private static @Nullable Object install(String name, Object handler) {
         try {
             Class<?> signalType = Class.forName("sun.misc.Signal");
-            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-            Object previous = signalType
-                    .getMethod("handle", signalType, handlerType)
-                    .invoke(
-                            null,
-                            signalType.getConstructor(String.class).newInstance(name),
-                            handlerType.getField("SIG_DFL").get(null));
-            return !handlerType.getField("SIG_IGN").get(null).equals(previous);
-        } catch (ReflectiveOperationException unavailable) {
-            return false;
+            Object signal = signalType.getConstructor(String.class).newInstance(name);
+            return signalType.getMethod("handle", signalType, handlerType()).invoke(null, signal, handler);
+        } catch (InvocationTargetException unavailable) {
+            return null;
+        } catch (ReflectiveOperationException missing) {
+            throw unsupported(missing);
         }
     }
 
-    private static void restore(Method install, Object signal, Object previous) {
+    private static Object nativeHandler(String name) {
         try {
-            install.invoke(null, signal, previous);
-        } catch (ReflectiveOperationException failure) {
-            throw new IllegalStateException("cannot restore the handler of " + signal, failure);
+            return handlerType().getField(name).get(null);
+        } catch (ReflectiveOperationException missing) {
+            throw unsupported(missing);
         }
+    }
+
+    private static Class<?> handlerType() {
+        try {
+            return Class.forName("sun.misc.SignalHandler");
+        } catch (ClassNotFoundException missing) {
+            throw unsupported(missing);
+        }
+    }
+
+    private static IllegalStateException unsupported(ReflectiveOperationException cause) {
+        return new IllegalStateException("handling signals requires the Java module jdk.unsupported", cause);
     }
 }
