@@ -60,7 +60,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     private static final Map<String, byte[]> TAGS = CompactCodec.FIXED.stream()
             .filter(route -> !SEPARATE.contains(route))
             .map(Routes.Route::name)
-            .collect(Collectors.toUnmodifiableMap(name -> name, RouteMetadata::tag));
+            .collect(Collectors.toMap(name -> name, RouteMetadata::tag));
 
     /**
      * The maximum number of in-flight requests. A client's pending-call limits are lower, but they do not count

@@ -7,9 +7,10 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,10 +62,14 @@ public final class CompactCodec implements MessageCodec {
 
     private CompactCodec() {}
 
+    /** Every message is looked up here. A sparse identity set needs fewer probes than an unmodifiable one. */
     private static Set<Class<?>> typesOf(Set<Routes.Route<?, ?>> routes) {
-        return routes.stream()
-                .flatMap(route -> Stream.<Class<?>>of(route.request(), route.reply()))
-                .collect(Collectors.toUnmodifiableSet());
+        Set<Class<?>> types = Collections.newSetFromMap(new IdentityHashMap<>(8 * routes.size()));
+        for (Routes.Route<?, ?> route : routes) {
+            types.add(route.request());
+            types.add(route.reply());
+        }
+        return types;
     }
 
     @Override
