@@ -338,7 +338,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         public void onTick() {
             peer.tick();
             log.retention().tick(peer.now());
-            health.tick();
+            boolean follows = current().role() == Role.FOLLOWING && current().isServing();
+            health.tick(follows ? current().leader() : null);
             ticked();
             current().tick();
             peer.recovery();

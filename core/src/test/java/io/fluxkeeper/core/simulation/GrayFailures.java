@@ -94,11 +94,11 @@ final class GrayFailures {
             case 2 -> pauseLeader(leader);
             case 3 -> {
                 peers.forEach(peer -> fsyncsTake(peer, 2 * STABLE_TICKS / SLOW_FSYNC_TICKS, SLOW_FSYNC_TICKS));
-                requireStable(leader, 2 * STABLE_TICKS, "all disks are slow");
+                requireNoChange(leader, 2 * STABLE_TICKS, "all disks are slow");
             }
             default -> {
                 pulsed = peers;
-                requireStable(leader, STABLE_TICKS, "all peers are paused");
+                requireNoChange(leader, STABLE_TICKS, "all peers are paused");
             }
         }
         endPulses();
@@ -123,12 +123,34 @@ final class GrayFailures {
                 .filter(peer -> peer != slow)
                 .forEach(peer -> peer.nextSyncsTake(Collections.nCopies(REACTION_TICKS_MAX, 1)));
         fsyncsTake(slow, 2 * REACTION_TICKS_MAX / SLOW_FSYNC_TICKS, SLOW_FSYNC_TICKS);
-        requireStable(awaitSuccessor(slow), STABLE_TICKS, "only a follower is slow");
+        SimulatedPeer successor = awaitSuccessor(slow);
+        awaitStalled(slow);
+        requireStable(successor, STABLE_TICKS, "only a follower is slow");
+    }
+
+    private void awaitStalled(SimulatedPeer follower) {
+        await(
+                "slow followers stop serving",
+                follower.id + " sends its clients away",
+                () -> follower.view().status().stalled());
+    }
+
+    /** If all peers are equally slow, neither leadership nor clients have anywhere better to go. */
+    private void requireNoChange(SimulatedPeer leader, int ticks, String situation) {
+        for (int i = 0; i < ticks; i++) {
+            requireStable(leader, 1, situation);
+            for (SimulatedPeer peer : simulation.peers()) {
+                if (peer.view().status().stalled()) {
+                    throw new Violation("no flapping", "%s stops serving while %s", peer.id, situation);
+                }
+            }
+        }
     }
 
     private void pauseLeader(SimulatedPeer slow) {
         pulsed = List.of(slow);
         SimulatedPeer successor = awaitSuccessor(slow);
+        awaitStalled(slow);
         endPulses();
         await("liveness", "all peers serve", this::allServe);
         for (int i = 0; i < DISK_STALL_TICKS; i++) {

@@ -151,6 +151,36 @@ class GrayFailureTest {
         await().atMost(SOON).ignoreExceptions().until(() -> readAtFollowerOnly("/watched") != null);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void clientsLeaveAFollowerWithASlowDisk(String consensus) throws Exception {
+        start(consensus, false);
+        FluxkeeperClient client = watcherAtFollower();
+        FluxkeeperClient writer = connect(leader);
+        writer.raw().create("/a", null).block(SOON);
+        Disposable writes = writer.raw()
+                .set("/a", null)
+                .delaySubscription(Duration.ofMillis(20))
+                .repeat()
+                .subscribe();
+        try {
+            partsOf(follower).beforeAppend =
+                    () -> LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+
+            await().atMost(SOON).until(() -> readyz(follower).body().contains("Too slow to serve"));
+            assertThat(readyz(follower).statusCode()).isEqualTo(503);
+            await().atMost(SOON).until(() -> {
+                client.raw().get("/a").block(SOON);
+                return !client.admin().status().block(SOON).peer().equals(follower);
+            });
+
+            partsOf(follower).beforeAppend = () -> {};
+            await().atMost(SOON).until(() -> readyz(follower).statusCode() == 200);
+        } finally {
+            writes.dispose();
+        }
+    }
+
     /** Connects a sessionless client to the follower. The client also knows the leader's address. */
     private FluxkeeperClient watcherAtFollower() {
         return await().atMost(SOON)

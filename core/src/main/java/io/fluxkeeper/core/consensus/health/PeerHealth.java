@@ -5,8 +5,8 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.log.BroadcastLog;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +30,23 @@ public final class PeerHealth {
      */
     private static final int COOLDOWN_TIMEOUTS = 100;
 
+    private static final String SLOW_DISK = "Too slow to serve: this peer's disk is much slower than those of the other"
+            + " peers. Check the disk; this peer serves again when it keeps up";
+    private static final String STARVED = "Too slow to serve: this process is paused most of the time. Check for CPU"
+            + " throttling, swapping and long garbage collections; this peer serves again when it keeps up";
+
     private final LinkedPeer peer;
     private final int diskStallTicks;
     private final DiskStall stall;
-    private final TreeSet<PeerId> recipients = new TreeSet<>();
+    private final SlowDiskDetector slowDisk;
     private final TreeMap<PeerId, HealthReport> reports = new TreeMap<>();
     private HealthReport sent = HealthReport.HEALTHY;
     private boolean loadingSnapshot;
+    private boolean storeBehind;
+
+    /** Why this follower's clients are better off at another peer; null if they are not. */
+    private @Nullable String lagReason;
+
     private int starvedReports;
     private long pausesUntil;
     private long cooldownUntil;
@@ -45,20 +55,39 @@ public final class PeerHealth {
         this.peer = peer;
         this.diskStallTicks = diskStallTicks;
         this.stall = new DiskStall(diskStallTicks);
+        this.slowDisk = new SlowDiskDetector(diskStallTicks);
     }
 
-    public void tick() {
+    /** @param followed the leader if this peer is a synchronized follower, or else null */
+    public void tick(@Nullable PeerId followed) {
+        lagReason = findLag(followed);
         if (!loadingSnapshot) {
             stall.tick(peer.log().stalledTicks());
         }
         HealthReport report = new HealthReport(isSlow(), isDiskFull());
         if (!report.equals(sent)) {
             sent = report;
-            recipients.forEach(this::sendReport);
+            peer.linked().forEach(this::sendReport);
         }
     }
 
+    /** Both findings are relative to other peers, so that some peer keeps serving if all are slow. */
+    private @Nullable String findLag(@Nullable PeerId followed) {
+        // While the store is behind, the replica does not report durable journal batches.
+        if (followed == null || storeBehind) {
+            slowDisk.reset();
+        } else {
+            BroadcastLog log = peer.log();
+            slowDisk.tick(log.last(), log.lastDurable(), log.committed().value());
+        }
+        if (slowDisk.isSlow()) {
+            return SLOW_DISK;
+        }
+        return followed != null && isStarved() && !of(followed).slow() ? STARVED : null;
+    }
+
     public void storeBehind(boolean behind) {
+        storeBehind = behind;
         stall.storeBehind(behind);
     }
 
@@ -78,32 +107,31 @@ public final class PeerHealth {
     }
 
     public void linkUp(Input.LinkUp up) {
-        if (up.supportedVersion() >= SemanticsVersion.HEALTH_REPORTS) {
-            recipients.add(up.peer());
-            if (!sent.equals(HealthReport.HEALTHY)) {
-                sendReport(up.peer());
-            }
+        if (!sent.equals(HealthReport.HEALTHY)) {
+            sendReport(up.peer());
         }
     }
 
     public void linkDown(PeerId other) {
-        recipients.remove(other);
         reports.remove(other);
     }
 
     private void sendReport(PeerId to) {
-        peer.emit(new Effect.Send(to, peer.linkTo(to), sent, Effect.When.NOW));
+        if (peer.supports(to, SemanticsVersion.HEALTH_REPORTS)) {
+            peer.emit(new Effect.Send(to, peer.linkTo(to), sent, Effect.When.NOW));
+        }
     }
 
     public void received(PeerId from, HealthReport report) {
         reports.put(from, report);
     }
 
-    /** Why this peer is waiting for its disk; null if it is not. */
+    /** Why this peer is waiting for its disk or lags behind sound peers; null if neither is the case. */
     public @Nullable String stallReason() {
-        return loadingSnapshot
-                ? "Loading the received snapshot, which takes about as long as restarting this peer"
-                : stall.reason();
+        if (loadingSnapshot) {
+            return "Loading the received snapshot, which takes about as long as restarting this peer";
+        }
+        return stall.reason() == null ? lagReason : stall.reason();
     }
 
     /** Returns the other peer's latest report, or a healthy report if it has sent none. */

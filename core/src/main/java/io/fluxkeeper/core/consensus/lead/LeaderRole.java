@@ -7,6 +7,7 @@ import io.fluxkeeper.core.consensus.Leadership;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.health.PeerHealth;
+import io.fluxkeeper.core.consensus.health.SlowDiskDetector;
 import io.fluxkeeper.core.consensus.membership.Quorum;
 import java.util.Collection;
 import java.util.Collections;

@@ -36,10 +36,6 @@ final class FollowerSynchronization {
         return peer.log.history();
     }
 
-    boolean isInProgress() {
-        return stage != null;
-    }
-
     /** Whether the leader has made no progress since that tick for too long. A snapshot download gets more time. */
     boolean isOverdue(long progressAt) {
         return stage != null && stage.isFetching()

@@ -6,13 +6,13 @@ import io.fluxkeeper.core.watch.Watches;
 import java.util.TreeSet;
 
 /**
- * Closes the connections that have sessions or watches when this peer's disk stalls. A client that only watches sends
+ * Closes the connections that have sessions or watches when this peer stalls or lags. A client that only watches sends
  * no request that could be refused. If its connection stayed open, the client would not notice that events have
  * stopped.
  */
 public final class StallEvictor implements ReplicaProcessor {
 
-    public static final String REASON = "the disk of this peer is stalled; try another peer";
+    public static final String REASON = "this peer is stalled or too slow; try another peer";
     public static final String LOADING = "this peer is loading a snapshot; try another peer";
 
     private final ReplicaContext context;

@@ -6,7 +6,8 @@ import java.util.List;
 final class GrayMutants {
 
     private static final String HEALTH = "consensus/health/PeerHealth";
-    private static final String DETECTOR = "consensus/lead/SlowDiskDetector";
+    private static final String DETECTOR = "consensus/health/SlowDiskDetector";
+    private static final String SHEDS = "slow followers stop serving";
     private static final String HANDS_OVER = "slow leaders hand over";
 
     static final List<Mutant> ALL = List.of(
@@ -22,18 +23,13 @@ final class GrayMutants {
                     "consensus/health/DiskStall",
                     "healthyTicks > timeoutTicks / 4",
                     "false"),
-            Mutant.of(
-                    "gray: a leader with a slow disk stays",
-                    HANDS_OVER,
-                    DETECTOR,
-                    "slowTicks > (long) SLOW_TIMEOUTS * diskStallTicks",
-                    "false"),
+            Mutant.of("gray: a leader with a slow disk stays", HANDS_OVER, DETECTOR, "slowTicks > period()", "false"),
             Mutant.of("gray: a paused leader stays", HANDS_OVER, HEALTH, "starvedReports >= STARVED_REPORTS", "false"),
             Mutant.of(
                     "gray: a leader ignores that the followers' disks are slow too",
                     "no flapping",
                     DETECTOR,
-                    "SLOWDOWN_MIN * followerTicks",
+                    "SLOWDOWN_MIN * quorumTicks",
                     "0"),
             Mutant.of(
                     "gray: a leader ignores that the followers are paused too",
@@ -41,6 +37,15 @@ final class GrayMutants {
                     "consensus/lead/LeaderRole",
                     "health.of(follower.id()).slow()",
                     "false"),
+            Mutant.of(
+                    "gray: a follower with a slow disk serves on", SHEDS, HEALTH, "return SLOW_DISK;", "return null;"),
+            Mutant.of("gray: a paused follower serves on", SHEDS, HEALTH, "? STARVED : null", "? null : null"),
+            Mutant.of(
+                    "gray: a follower ignores that the leader is paused too",
+                    "no flapping",
+                    HEALTH,
+                    " && !of(followed).slow()",
+                    ""),
             Mutant.of(
                     "gray: a slow leader wins the next election back",
                     "slow peers yield",
