@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
@@ -7,7 +8,6 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.journal.DataDirectoryException;
@@ -57,6 +57,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private final TreeMap<PeerId, Long> links = new TreeMap<>();
     private final ArrayDeque<ReplicaInput> mailbox = new ArrayDeque<>();
     private final ReplicaConfig.Bounds bounds;
+    private final EffectExecutor executor;
 
     /** Connections with subscriptions, which their clients may have abandoned without closing them. */
     private final SortedSet<Long> watching = new TreeSet<>();
@@ -111,6 +112,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         this.bounds = new ReplicaConfig.Bounds(
                         pending, pending, 100, 20, CHANGE_LOG_MEMORY, 20, 20, 0, 1 << 20, options.treeBytesMax())
                 .withValueCache(LargeValues.cacheBytes(id));
+        SimulatedPorts ports = new SimulatedPorts(simulation, this);
+        this.executor = new EffectExecutor(ports, simulation.clientsOf(this), ports, ports);
     }
 
     @Override
@@ -460,7 +463,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                 return;
             }
             effectsLeft -= effectsLeft > 0 ? 1 : 0;
-            trying(() -> perform(effect));
+            executor.perform(effect);
         }
         if (process == incarnation) {
             simulation.checkers().digest(id, applied(), view().digest());
@@ -474,89 +477,40 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     }
 
     /** Runs the action; a disk failure crashes the process. */
-    private void trying(Action action) {
+    void trying(Action action) {
         try {
             action.run();
-
         } catch (IOException e) {
             event(8, () -> "fails: " + e.getMessage());
             simulation.faults().crash(id, random.nextBoolean());
         }
     }
 
-    private void perform(ReplicaEffect effect) throws IOException {
-        if (effect instanceof ReplicaEffect.SendFrame frame) {
-            for (PeerMessage message : frame.messages()) {
-                simulation.checkers().sent(id, message);
-            }
-            simulation.network().send(id, frame.to(), frame.link(), frame.lane(), frame.messages());
-        } else if (effect instanceof ReplicaEffect.Persist persist) {
-            persist.batch().records().forEach(this::requireKnown);
-            unsynced.add(persist.batch());
-            sync();
-        } else if (effect instanceof ReplicaEffect.AppliedUpTo applied) {
-            simulation.checkers().digest(id, applied.zxid(), replica.view().digest());
-        } else if (effect instanceof ReplicaEffect.FlushRows fold) {
-            transfers.fold(store -> store.stage(fold.delta()));
-            if (fold.delta().ahead() != null) {
-                transfers.commitAhead(fold.delta().ahead());
-            }
-        } else if (effect instanceof ReplicaEffect.ReadChanges read) {
-            changeReads++;
-            transfers.readChanges(read, changes -> {
-                changeReads--;
-                take(changes);
-            });
-        } else if (effect instanceof ReplicaEffect.ReadBlob read) {
-            values.read(read);
-        } else if (effect instanceof ReplicaEffect.FetchBlobs fetch) {
-            values.fetch(fetch);
-        } else if (effect instanceof ReplicaEffect.DeclareBlobsLost lost) {
-            values.giveUp(lost);
-        } else if (effect instanceof ReplicaEffect.EntriesForgotten forgotten) {
-            values.entriesForgotten(forgotten.upTo());
-        } else if (effect instanceof ReplicaEffect.TrimJournal trim) {
-            if (!syncing) {
-                disk.trim(trim.zxid());
-            }
-        } else if (effect instanceof ReplicaEffect.Disconnect disconnect) {
-            event(disconnect.link(), () -> "disconnects " + disconnect.peer() + ": " + disconnect.reason());
-            simulation.network().disconnect(id, disconnect.peer(), disconnect.link());
-        } else if (effect instanceof ReplicaEffect.PeersWanted wanted) {
-            places = wanted.peers();
-            simulation.relocations().wants(id, places);
-            linkWith(wanted.peers().keySet());
-        } else if (effect instanceof ReplicaEffect.VersionNeeded needed) {
-            event(needed.semanticsVersion(), needed::toString);
-        } else if (effect instanceof ReplicaEffect.StateTransfer transfer) {
-            if (transfer.step() instanceof Effect.InstallSnapshot) {
-                simulation.stateReplaced(this);
-            }
-            transfers.perform(transfer);
-        } else if (effect instanceof ReplicaEffect.LoadState) {
-            transfers.loadState();
-        } else if (effect instanceof ReplicaEffect.StatusChanged changed) {
-            event(changed.status().epoch(), () -> changed.status().toString());
-            simulation
-                    .checkers()
-                    .statusChanged(id, changed.status(), replica.view().lastLogged());
-            if (changed.status().serving()) {
-                transfers.inService(changed.status().role() == Role.FOLLOWING);
-            }
-        } else if (effect instanceof ReplicaEffect.Synchronized how) {
-            event(how.how().entryCount(), () -> how.how().toString());
-        } else if (effect instanceof ReplicaEffect.Defect defect) {
-            throw defect.defect();
-        } else if (effect instanceof ReplicaEffect.StateDiverged || effect instanceof ReplicaEffect.StatesDiffer) {
-            throw new IllegalStateException(id + " found by itself: " + effect);
-        } else if (effect instanceof ReplicaEffect.ReadyToStop) {
-            stopIfAsked();
-        } else {
-            simulation.clientEffect(this, effect);
+    /** Queues a batch for the next fsync. */
+    void append(JournalBatch batch) {
+        batch.records().forEach(this::requireKnown);
+        unsynced.add(batch);
+        sync();
+    }
+
+    void trim(Zxid zxid) throws IOException {
+        if (!syncing) {
+            disk.trim(zxid);
         }
     }
 
-    private void linkWith(Set<PeerId> peers) {
+    void readChanges(ReplicaEffect.ReadChanges request) {
+        changeReads++;
+        transfers.readChanges(request, changes -> {
+            changeReads--;
+            take(changes);
+        });
+    }
+
+    void linkWith(SortedMap<PeerId, String> wanted) {
+        places = wanted;
+        simulation.relocations().wants(id, places);
+        Set<PeerId> peers = wanted.keySet();
         event(peers.size(), () -> "links with " + peers);
         line = new TreeSet<>(peers);
         new TreeMap<>(links).forEach((peer, link) -> {
@@ -566,7 +520,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         });
     }
 
-    private void stopIfAsked() throws IOException {
+    void stopIfAsked() throws IOException {
         if (stopping) {
             event(9, () -> "stops");
             disk.append(List.copyOf(unsynced));

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -169,19 +170,10 @@ final class SimulatedStoreThread {
         } else if (effect instanceof Effect.DiscardSnapshot discard) {
             peer.disk().states().delete(discard.file());
         } else if (effect instanceof Effect.InstallSnapshot install) {
-            String old = store.fileName();
+            StateSwitch.run(stores, store, install.file(), install.keepOld(), opened -> store = opened);
             if (install.keepOld()) {
-                store.commit();
                 peer.disk().states().synced();
             }
-            store.close();
-            store = stores.open(install.file());
-            if (install.keepOld()) {
-                peer.disk().states().keep(old);
-            } else {
-                peer.disk().states().delete(old);
-            }
-            peer.disk().states().deleteDamaged();
             peer.event(install.zxid().value(), () -> "installs " + install.file() + " of " + install.zxid());
         }
     }

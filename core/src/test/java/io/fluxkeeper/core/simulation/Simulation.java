@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.watch.EventBatch;
+import io.fluxkeeper.core.replica.host.ClientPort;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
@@ -13,7 +16,6 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -431,32 +433,41 @@ final class Simulation {
 
     // ---- callbacks from peer hosts
 
-    /** Performs an effect for a client. Replies arrive instantly, because client links are not under test. */
-    void clientEffect(SimulatedPeer peer, ReplicaEffect effect) {
-        if (effect instanceof ReplicaEffect.Reply reply) {
-            reply.handle().deliver(reply.reply(), reply.reply().zxid());
-        } else if (effect instanceof ReplicaEffect.FifoReply reply) {
-            reply.handle().deliver(reply.reply(), reply.applied());
-        } else if (effect instanceof ReplicaEffect.SendEvents tell) {
-            clientsInLine.stream()
-                    .filter(c -> c.owns(tell.connection()))
-                    .forEach(c -> tell.events().forEach(c::told));
-        } else if (effect instanceof ReplicaEffect.Emit emit) {
-            if (!survivors.items(emit.subscription(), emit.items())) {
-                withWatch(emit.subscription(), (client, watch) -> client.items(watch, emit.items()));
+    /** Returns the port through which the peer reaches its clients. */
+    ClientPort clientsOf(SimulatedPeer peer) {
+        return new ClientPort() {
+            @Override
+            public void events(long connection, EventBatch.Selection events) {
+                clientsInLine.stream().filter(c -> c.owns(connection)).forEach(c -> events.forEach(c::told));
             }
-        } else if (effect instanceof ReplicaEffect.EndSubscription end) {
-            if (healing && end.why().code() == ErrorCode.LIMIT_REACHED) {
-                peer.closeSilentConnections();
+
+            @Override
+            public void emit(long connection, long subscription, List<WatchItem> items) {
+                if (!survivors.items(subscription, items)) {
+                    withWatch(subscription, (client, watch) -> client.items(watch, items));
+                }
             }
-            survivors.ended(end.subscription(), end.why());
-            withWatch(end.subscription(), (client, watch) -> watch.lost());
-        } else if (effect instanceof ReplicaEffect.CloseConnection close) {
-            peer.take(new ReplicaInput.ConnectionClosed(close.connection()));
-            writtenMembers.closed(peer, close.connection());
-            clients.stream().filter(c -> c.owns(close.connection())).forEach(SimulatedClient::gone);
-            clientsInLine.stream().filter(c -> c.owns(close.connection())).forEach(FifoClient::gone);
-        }
+
+            @Override
+            public void end(long subscription, ServerReply.Refused why) {
+                if (healing && why.code() == ErrorCode.LIMIT_REACHED) {
+                    peer.closeSilentConnections();
+                }
+                survivors.ended(subscription, why);
+                withWatch(subscription, (client, watch) -> watch.lost());
+            }
+
+            @Override
+            public void close(long connection, String reason) {
+                peer.take(new ReplicaInput.ConnectionClosed(connection));
+                writtenMembers.closed(peer, connection);
+                clients.stream().filter(c -> c.owns(connection)).forEach(SimulatedClient::gone);
+                clientsInLine.stream().filter(c -> c.owns(connection)).forEach(FifoClient::gone);
+            }
+
+            @Override
+            public void endOfBatch() {}
+        };
     }
 
     private interface WatchAction {

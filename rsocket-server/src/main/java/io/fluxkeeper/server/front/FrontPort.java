@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.watch.EventBatch;
-import io.fluxkeeper.server.loop.ClientPort;
+import io.fluxkeeper.core.replica.host.ClientPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.loop;
 
+import io.fluxkeeper.core.replica.host.StoragePort;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;

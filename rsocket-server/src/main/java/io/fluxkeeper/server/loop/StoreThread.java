@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.loop;
 
+import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.memory.MemoryBudgets;
@@ -172,25 +173,18 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         });
     }
 
-    /** Switches to a new state file. Uncommitted changes of the old store are discarded unless that store is kept. */
     private void replaceWith(String fileName, boolean keepOld) throws IOException {
-        StateStore old = store;
-        if (keepOld) {
-            old.commit();
-        }
-        store = files.open(fileName);
+        String kept = StateSwitch.run(files, store, fileName, keepOld, opened -> store = opened);
         uncommitted = false;
-        old.close();
-        if (keepOld) {
-            String kept = files.keep(old.fileName());
+        if (kept != null) {
             LOG.warn(
                     "the previous state is kept as {}, because it may hold changes that the leader's snapshot lacks;"
                             + " delete the file once you have checked that no data is missing",
                     kept);
-        } else {
-            files.delete(old.fileName());
+        } else if (keepOld) {
+            LOG.warn("the previous state may hold changes that the leader's snapshot lacks, but it was deleted because"
+                    + " the data directory already has the maximum number of kept-state files");
         }
-        files.deleteDamaged();
     }
 
     /** Applies the queued changes, writes a checkpoint and closes the store. */

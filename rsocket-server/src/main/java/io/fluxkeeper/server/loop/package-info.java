@@ -1,7 +1,6 @@
 /**
- * The loop that runs a replica: its mailbox, its thread, and its output to {@link io.fluxkeeper.server.loop.PeerPort},
- * {@link io.fluxkeeper.server.loop.ClientPort}, the journal thread and the store thread. Start with
- * {@code ReplicaLoop}.
+ * The loop that runs a replica: its mailbox, its thread, and its output to the journal thread and the store thread.
+ * Start with {@code ReplicaLoop}.
  */
 @NullMarked
 package io.fluxkeeper.server.loop;

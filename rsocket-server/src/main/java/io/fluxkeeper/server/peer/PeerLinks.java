@@ -12,7 +12,7 @@ import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.server.loop.BlobTasks;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.PeerMeters;
-import io.fluxkeeper.server.loop.PeerPort;
+import io.fluxkeeper.core.replica.host.PeerPort;
 import io.fluxkeeper.server.loop.StoreTasks;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.fluxkeeper.server.runtime;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
-import io.fluxkeeper.server.loop.PeerPort;
+import io.fluxkeeper.core.replica.host.PeerPort;
 
 /** A no-op peer port, for a single-peer ensemble. */
 public final class NoPeers implements PeerPort {

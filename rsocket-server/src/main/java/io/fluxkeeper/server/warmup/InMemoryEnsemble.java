@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.warmup;
 
+import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
@@ -23,7 +24,6 @@ import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.state.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,13 +55,6 @@ final class InMemoryEnsemble {
 
     private final SortedMap<PeerId, InMemoryPeer> peers = new TreeMap<>();
     private final PeerFrameCodec frames;
-
-    private record EncodingHandle(long number) implements ReplyHandle {
-        @Override
-        public void deliver(ServerReply reply, Zxid applied) {
-            encode(reply);
-        }
-    }
 
     /**
      * Creates the replicas and links them.
@@ -160,14 +153,15 @@ final class InMemoryEnsemble {
         throw new IllegalStateException("the warm-up replicas did not become idle within " + ROUNDS_MAX + " rounds");
     }
 
-    /** A replica, together with the minimal code needed to perform its effects. */
+    /** A replica with its queue of inputs. */
     private final class InMemoryPeer {
         private final PeerId id;
         private final Replica replica;
         private final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
         private final List<ReplicaEffect> effects = new ArrayList<>();
         private final List<WatchItem> items = new ArrayList<>();
-        private long lastRequestNumber;
+        private final EffectExecutor executor = InMemoryPorts.executor(this::send, this::consensus, this::emitted);
+        private long lastSubscription;
         private @Nullable ServerReply reply;
 
         InMemoryPeer(PeerId id, AtomicBroadcast broadcast, TreeSet<PeerId> ids) {
@@ -196,7 +190,7 @@ final class InMemoryEnsemble {
         void submit(ClientRequest request) {
             inputs.add(new ReplicaInput.Requested(
                     id.value(),
-                    new EncodingHandle(++lastRequestNumber),
+                    this::answered,
                     throughCodec(request),
                     new byte[ClientRequest.OpenSession.PASSWORD_BYTES],
                     List.of()));
@@ -204,8 +198,8 @@ final class InMemoryEnsemble {
 
         void watch(ClientRequest.Watch request, long demand) {
             inputs.add(new ReplicaInput.Subscribed(
-                    id.value(), ++lastRequestNumber, (ClientRequest.Watch) throughCodec(request), List.of()));
-            inputs.add(new ReplicaInput.Demanded(lastRequestNumber, demand));
+                    id.value(), ++lastSubscription, (ClientRequest.Watch) throughCodec(request), List.of()));
+            inputs.add(new ReplicaInput.Demanded(lastSubscription, demand));
         }
 
         @Nullable ServerReply pollReply() {
@@ -229,26 +223,19 @@ final class InMemoryEnsemble {
                 replica.handle(inputs.remove(), 0, effects);
             }
             replica.endOfBatch(effects);
-            List<ReplicaEffect> due = List.copyOf(effects);
+            executor.accept(effects);
             effects.clear();
-            due.forEach(this::perform);
             return true;
         }
 
-        private void perform(ReplicaEffect effect) {
-            if (effect instanceof ReplicaEffect.Persist persist) {
-                consensus(new Input.Persisted(persist.batch().number()));
-            } else if (effect instanceof ReplicaEffect.SendFrame frame) {
-                send(frame);
-            } else if (effect instanceof ReplicaEffect.Reply answer) {
-                answer.handle().deliver(answer.reply(), answer.reply().zxid());
-                reply = answer.reply();
-            } else if (effect instanceof ReplicaEffect.Emit emit) {
-                emit.items().forEach(InMemoryEnsemble::encode);
-                items.addAll(emit.items());
-            } else if (effect instanceof ReplicaEffect.FlushRows flush) {
-                consensus(new Input.Checkpointed(flush.delta().applied()));
-            }
+        private void answered(ServerReply answer, Zxid applied) {
+            encode(answer);
+            reply = answer;
+        }
+
+        private void emitted(WatchItem item) {
+            encode(item);
+            items.add(item);
         }
 
         private void send(ReplicaEffect.SendFrame frame) {

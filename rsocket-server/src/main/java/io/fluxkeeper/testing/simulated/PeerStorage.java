@@ -1,5 +1,6 @@
 package io.fluxkeeper.testing.simulated;
 
+import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -20,7 +21,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
 import io.fluxkeeper.server.loop.Mailbox;
-import io.fluxkeeper.server.loop.StoragePort;
+import io.fluxkeeper.core.replica.host.StoragePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -167,9 +168,10 @@ final class PeerStorage implements StoragePort {
     @Override
     public void committed(Zxid zxid) {}
 
-    /** Does nothing: the simulation never keeps a damaged state file that would need cleaning up. */
     @Override
-    public void serving(boolean following) {}
+    public void serving(boolean following) {
+        now(() -> stores.onServing(following));
+    }
 
     /**
      * Performs one step of a snapshot transfer.
@@ -188,9 +190,8 @@ final class PeerStorage implements StoragePort {
         } else if (step instanceof Effect.DiscardSnapshot discard) {
             states.delete(discard.file());
         } else if (step instanceof Effect.InstallSnapshot install) {
-            states.delete(store.fileName());
-            now(store::close);
-            now(() -> store = stores.open(install.file()));
+            now(() -> StateSwitch.run(stores, store, install.file(), install.keepOld(), opened -> store = opened));
+            states.synced();
         }
     }
 

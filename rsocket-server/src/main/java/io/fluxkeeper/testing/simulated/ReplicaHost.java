@@ -6,7 +6,6 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Role;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -16,11 +15,11 @@ import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Operators;
-import io.fluxkeeper.server.loop.EffectExecutor;
+import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.server.loop.MailboxBounds;
 import io.fluxkeeper.server.loop.PeerMeters;
-import io.fluxkeeper.server.loop.PeerPort;
-import io.fluxkeeper.server.loop.ReplicaListener;
+import io.fluxkeeper.core.replica.host.PeerPort;
+import io.fluxkeeper.core.replica.host.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
 import io.fluxkeeper.server.loop.ReplicaMailbox;
 import io.fluxkeeper.server.loop.ReplicaSteps;
@@ -161,27 +160,4 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
     public void statesDiffer(Zxid zxid, List<PeerId> peers) {
         failed(new IllegalStateException("The states of peers " + peers + " differ at " + zxid));
     }
-
-    // The remaining events concern logging, metrics and graceful shutdown, none of which is simulated.
-
-    @Override
-    public void applied(Zxid zxid) {}
-
-    @Override
-    public void synchronizedWithLeader(Effect.Synchronized how) {}
-
-    @Override
-    public void membersChanged(JointConfig members) {}
-
-    @Override
-    public void wouldRefuse(String who, String what, boolean first) {}
-
-    @Override
-    public void quotaReached(String path, String what) {}
-
-    @Override
-    public void limitReached(String message) {}
-
-    @Override
-    public void readyToStop() {}
 }

@@ -18,7 +18,7 @@ import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
-import io.fluxkeeper.server.loop.ClientPort;
+import io.fluxkeeper.core.replica.host.ClientPort;
 import io.fluxkeeper.server.loop.FakeJournal;
 import io.fluxkeeper.server.loop.FakeStore;
 import io.fluxkeeper.server.loop.Mailbox;

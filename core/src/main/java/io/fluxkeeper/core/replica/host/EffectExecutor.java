@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.replica.host;
 
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -23,9 +23,14 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     @Override
     public void accept(List<ReplicaEffect> effects) {
         for (ReplicaEffect effect : effects) {
-            effect.handledBy(dispatcher);
+            perform(effect);
         }
         clients.endOfBatch();
+    }
+
+    /** Performs one effect without ending the batch, so that a simulation can crash between two effects. */
+    public void perform(ReplicaEffect effect) {
+        effect.handledBy(dispatcher);
     }
 
     private final class Dispatcher implements ReplicaEffect.Handler {

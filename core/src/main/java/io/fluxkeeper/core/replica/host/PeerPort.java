@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.replica.host;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;

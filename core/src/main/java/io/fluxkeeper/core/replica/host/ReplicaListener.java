@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.replica.host;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
@@ -9,19 +9,19 @@ import java.util.List;
 
 /**
  * Receives a replica's events on behalf of the peer that runs the replica. Called on the replica thread; must not block
- * or throw.
+ * or throw. A host without logs, metrics and a graceful shutdown needs only the abstract methods.
  */
 public interface ReplicaListener {
     void statusChanged(Effect.Status status);
 
     /** This peer has synchronized its history with the leader's. */
-    void synchronizedWithLeader(Effect.Synchronized how);
+    default void synchronizedWithLeader(Effect.Synchronized how) {}
 
     /** The set of voters has changed or is about to change. */
-    void membersChanged(JointConfig members);
+    default void membersChanged(JointConfig members) {}
 
     /** Everything up to {@code zxid} has been applied here. */
-    void applied(Zxid zxid);
+    default void applied(Zxid zxid) {}
 
     /** The states of these peers differ from this leader's state, and no quorum agrees on which state is correct. */
     void statesDiffer(Zxid zxid, List<PeerId> peers);
@@ -31,24 +31,24 @@ public interface ReplicaListener {
      *
      * @param first whether this is the first report of this violation
      */
-    void wouldRefuse(String who, String what, boolean first);
+    default void wouldRefuse(String who, String what, boolean first) {}
 
     /**
      * The subtree at {@code path} has reached or exceeded its quota.
      *
      * @param what describes the limit and its consequence
      */
-    void quotaReached(String path, String what);
+    default void quotaReached(String path, String what) {}
 
     /** Reports that this peer is rejecting requests because part of the replicated state has reached its size limit. */
-    void limitReached(String message);
+    default void limitReached(String message) {}
 
     /** This peer, as the leader, has expired a session. */
-    void sessionExpired(SessionId session, Zxid zxid);
+    default void sessionExpired(SessionId session, Zxid zxid) {}
 
     /** A transaction hit a bug and was rejected by all peers. */
     void defect(Zxid zxid, RuntimeException defect);
 
     /** The peer can now stop. Called after a {@code ShutDown} input, once any leader transfer has finished. */
-    void readyToStop();
+    default void readyToStop() {}
 }

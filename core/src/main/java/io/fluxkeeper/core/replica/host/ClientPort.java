@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.replica.host;
 
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
