@@ -64,6 +64,16 @@ final class MajorityDamage {
         }
     }
 
+    /** Stops the clients for good, at a moment when all peers have the same checkpoint. */
+    void settle() {
+        try {
+            checkpointAll();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        quiet = true;
+    }
+
     private void damage() throws IOException {
         List<SimulatedPeer> peers = simulation.peers();
         boolean sameCheckpoint = random.nextInt(3) == 0;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.simulation;
 
-import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
@@ -12,7 +11,6 @@ import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
-import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -20,6 +18,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
+import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.state.PeerRecovery.Recovered;
 import io.fluxkeeper.core.state.Transaction;
@@ -65,7 +64,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private @Nullable Replica replica;
     private @Nullable SimulatedStoreThread transfers;
     private @Nullable SimulatedBlobThread values;
-    private @Nullable Repairs repairs;
+    private @Nullable SimulatedRepairThread repairs;
     /** The peer list that the process was started with. */
     private SortedSet<PeerId> line = new TreeSet<>();
 
@@ -232,7 +231,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
         struck = null;
         transfers = new SimulatedStoreThread(simulation, this, random.split(), recovered);
-        repairs = new Repairs(simulation, this);
+        repairs = new SimulatedRepairThread(simulation, this, recovered.log().acceptsLoss(), links.keySet());
         values = new SimulatedBlobThread(simulation, this, recovered.values(), random);
         event(
                 recovered.log().last().value(),
@@ -366,15 +365,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
         input(new Input.Tick());
         if (replica != null) {
-            trying(() -> restartWith(repairs.tick(status, links.keySet())));
-        }
-    }
-
-    private void restartWith(@Nullable RepairResult repaired) throws IOException {
-        if (repaired != null) {
-            simulation.faults().restart(id, 1);
-            boolean installed = disk.install(repaired);
-            event(installed ? 13 : 14, () -> installed ? "is repaired" : "has moved on, and drops its repair");
+            repairs.tick();
         }
     }
 

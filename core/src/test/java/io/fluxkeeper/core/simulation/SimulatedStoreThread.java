@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.simulation;
 
-import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -14,6 +13,7 @@ import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.BlobRefCollector;

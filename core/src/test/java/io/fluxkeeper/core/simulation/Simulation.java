@@ -1,8 +1,5 @@
 package io.fluxkeeper.core.simulation;
 
-import io.fluxkeeper.core.protocol.WatchItem;
-import io.fluxkeeper.core.watch.EventBatch;
-import io.fluxkeeper.core.replica.host.ClientPort;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
@@ -16,8 +13,10 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.host.ClientPort;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.simulation.check.BallotRules;
 import io.fluxkeeper.core.simulation.check.Call;
@@ -45,6 +44,7 @@ import io.fluxkeeper.core.simulation.check.SessionOrder;
 import io.fluxkeeper.core.simulation.check.Sessions;
 import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.simulation.check.WriteOutcomes;
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -221,6 +221,11 @@ final class Simulation {
         try {
             peers.values().forEach(SimulatedPeer::start);
             majorityDamage.run();
+            if (LostRow.covers(seed) && peers.size() > 1) {
+                majorityDamage.settle();
+                new LostRow(this, seed).run();
+                return result();
+            }
             for (long end = tick + options.faultTicks(); tick < end; ) {
                 oneTick();
                 faults.cause();

@@ -109,6 +109,15 @@ class SimulationIT {
                 .run(MajorityDamage.FIRST_SEED + 1, MajorityDamage.FIRST_SEED + 20);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
+    void aRowWithoutAnIntactCopyIsLostOnlyIfTheOperatorAcceptsIt(String consensus) throws InterruptedException {
+        SimulationRun.Totals totals =
+                new SimulationRun(consensus, false, each -> {}).run(LostRow.FIRST_SEED + 1, LostRow.FIRST_SEED + 12);
+        assertThat(totals.wentAlone()).isPositive();
+    }
+
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})

@@ -9,6 +9,7 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.simulation.check.Checker;
 import io.fluxkeeper.core.simulation.check.Histories;
 import io.fluxkeeper.core.simulation.check.Histories.Place;
 import io.fluxkeeper.core.simulation.check.Violation;
@@ -63,6 +64,13 @@ final class UnsafeRecoveries {
     /** Whether that peer is started with {@code --accept-loss}. */
     boolean isAcceptedAt(PeerId peer) {
         return leftEverywhere || accepting.contains(peer);
+    }
+
+    /** Passes {@code --accept-loss} to the peer's next start. The history may then fork, so the checkers stop. */
+    void acceptAt(PeerId peer) {
+        accepting.add(peer);
+        parted = true;
+        simulation.historiesPart(new Checker() {});
     }
 
     /** Whether any peer has forced a new configuration. */

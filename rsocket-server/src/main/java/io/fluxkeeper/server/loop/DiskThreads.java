@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.loop;
 
-import io.fluxkeeper.core.replica.host.StoragePort;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.host.StoragePort;
 import io.fluxkeeper.core.store.StateDelta;
 
 /** Passes the replica's disk work to the threads that do it. */

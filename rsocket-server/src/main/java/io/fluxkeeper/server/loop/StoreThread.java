@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.loop;
 
-import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.memory.MemoryBudgets;
@@ -11,6 +10,7 @@ import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.store.StateTable;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;

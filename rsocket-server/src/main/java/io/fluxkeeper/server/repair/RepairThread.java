@@ -1,24 +1,18 @@
 package io.fluxkeeper.server.repair;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.journal.DamagedJournal;
-import io.fluxkeeper.core.journal.FileJournal;
-import io.fluxkeeper.core.journal.JournalScan;
-import io.fluxkeeper.core.repair.DirectoryRepair;
-import io.fluxkeeper.core.repair.LossyRepair;
-import io.fluxkeeper.core.repair.RepairResult;
+import io.fluxkeeper.core.repair.RepairDirectory;
+import io.fluxkeeper.core.repair.RepairPolicy;
+import io.fluxkeeper.core.repair.RepairResponder;
 import io.fluxkeeper.core.repair.RepairSource;
 import io.fluxkeeper.server.loop.PeerFailure;
+import io.fluxkeeper.server.loop.StoreTasks;
 import io.fluxkeeper.server.loop.WorkerThread;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,86 +23,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
-/**
- * Decides when to repair damage to the state file or the journal, and runs {@link DirectoryRepair}. Every repair ends
- * by restarting the peer within the process. The repaired directory thus goes through normal startup recovery, and no
- * second piece of code has to validate it.
- */
+/** Runs the {@link RepairPolicy} once a second, on a thread that may wait for the disk and for other peers. */
 public final class RepairThread implements WorkerThread.Work {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairThread.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    /**
-     * A repair starts only after this many periodic checks have found no leader. If a leader is elected in the
-     * meantime, it sends a snapshot, which is a simpler way to repair this peer.
-     */
-    private static final int LEADERLESS_CHECKS = 2;
-    /**
-     * With {@code --accept-loss}, the number of checks to wait for absent peers before a repair that loses data. Those
-     * peers may have intact copies. The wait ends well before {@code --accept-loss} makes this peer force a new
-     * ensemble.
-     */
-    private static final int ABSENT_PEER_CHECKS = 10;
-    /** The repair thread looks for deleted files once per this many periodic checks. */
-    private static final int FILE_CHECKS = 5;
-    /**
-     * The maximum number of checks to skip between two repair attempts. The pause doubles after each failed attempt,
-     * and is reset when the set of linked peers changes.
-     */
-    private static final int PAUSE_CHECKS_MAX = 64;
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The running peer. All methods are thread-safe. */
-    public interface Peer {
-
-        Membership membership();
-
-        Zxid applied();
-
-        boolean hasLeader();
-
-        boolean isServing();
-
-        /** Whether the scrubber has found damage in the current state file. */
-        boolean isStateDamaged();
-
-        /**
-         * Restarts the peer within this process.
-         *
-         * @param repaired the repaired state to install between stop and start, or null for a plain restart
-         */
-        void restart(@Nullable RepairResult repaired);
-    }
-
-    private final RepairDirectory directory;
-    private final Peer peer;
-    private final RepairSource own;
-    private final Supplier<SortedMap<PeerId, Function<byte[], Mono<byte[]>>>> links;
+    private final RepairPolicy policy;
     private final WorkerThread thread;
 
     private volatile boolean stopping;
     private volatile @Nullable CompletableFuture<byte[]> pendingCall;
 
-    private boolean mayHaveDamagedJournal = true;
-    private long checks;
-    private boolean filesWereMissing;
-    private int leaderlessChecks;
-    private Set<PeerId> lastTried = Set.of();
-    private int pause = 1;
-    private int checksToSkip;
-    private String lastWarning = "";
-
     public RepairThread(
             RepairDirectory directory,
-            Peer peer,
+            RepairPolicy.Peer peer,
             Function<byte[], Mono<byte[]>> responder,
             Supplier<SortedMap<PeerId, Function<byte[], Mono<byte[]>>>> links,
             PeerFailure failure) {
-        this.directory = directory;
-        this.peer = peer;
-        this.own = source(responder);
-        this.links = links;
+        this.policy = new RepairPolicy(
+                directory,
+                peer,
+                source(responder),
+                () -> sources(links.get()),
+                message -> warn(directory.self(), message));
         this.thread = new WorkerThread("fluxkeeper-repair", this, failure);
+    }
+
+    /** Returns a function that answers repair requests on the store thread. */
+    public static Function<byte[], Mono<byte[]>> responder(RepairDirectory directory, StoreTasks store) {
+        RepairResponder responder = new RepairResponder(
+                directory.files(), directory.states(), directory.self(), RepairResponder.PAGE_BYTES);
+        return request -> Mono.<byte[]>create(sink -> store.execute((inUse, ignored) -> {
+                    try {
+                        sink.success(responder.answer(inUse, request));
+                    } catch (IOException | MalformedBytesException refused) {
+                        sink.error(refused);
+                    }
+                }))
+                .timeout(STORE_TIMEOUT);
     }
 
     public void start() {
@@ -127,159 +82,23 @@ public final class RepairThread implements WorkerThread.Work {
 
     @Override
     public long runOnce() {
-        try {
-            if (!stopping) {
-                check();
-            }
-        } catch (IOException | MalformedBytesException failed) {
-            if (!stopping) {
-                warnOnce("A repair attempt failed and will be retried: " + failed.getMessage());
-            }
+        if (!stopping) {
+            policy.check();
         }
         return CHECK_INTERVAL.toNanos();
     }
 
-    private void check() throws IOException {
-        if ((++checks % FILE_CHECKS == 0 || filesWereMissing) && restartIfFilesDeleted()) {
-            return;
-        }
-        Membership membership = peer.membership();
-        leaderlessChecks = peer.hasLeader() ? 0 : leaderlessChecks + 1;
-        if (membership == Membership.FOUNDED && peer.isServing() && mayHaveDamagedJournal) {
-            new DamagedJournal(directory.files()).discard();
-            mayHaveDamagedJournal = false;
-        }
-        boolean stranded =
-                membership == Membership.LEARNER && mayHaveDamagedJournal && leaderlessChecks > LEADERLESS_CHECKS;
-        if (!stranded && !(membership == Membership.FOUNDED && peer.isStateDamaged())) {
-            return;
-        }
-        SortedMap<PeerId, Function<byte[], Mono<byte[]>>> linked = links.get();
-        if (!isDue(linked.keySet())) {
-            return;
-        }
-        List<RepairSource> others = linked.values().stream().map(this::source).toList();
-        if (stranded) {
-            repair(linked.keySet(), others);
-        } else {
-            restartIfRepairable(linked.keySet(), others);
+    /** Stopping cancels the pending call, and that failure is not worth a warning. */
+    private void warn(PeerId self, String message) {
+        if (!stopping) {
+            LOG.warn("peer {}: {}", self, message);
         }
     }
 
-    /**
-     * Restarts the peer if its state file or metadata files have been deleted, because a graceful stop writes those
-     * files again. If the journal has been deleted too, the peer keeps running: a stop cannot write the journal again,
-     * so the following start would fail.
-     *
-     * @return whether a restart was triggered
-     */
-    private boolean restartIfFilesDeleted() throws IOException {
-        List<String> deleted = new ArrayList<>(FileJournal.missingMetadataFiles(directory.files()));
-        if (directory.states().names().isEmpty()) {
-            deleted.add("the state file");
-        }
-        boolean confirmed = filesWereMissing; // check twice: a listing can miss a file that is being replaced
-        filesWereMissing = !deleted.isEmpty() && peer.membership() == Membership.FOUNDED && peer.isServing();
-        if (!filesWereMissing || !confirmed) {
-            return false;
-        }
-        if (JournalScan.segments(directory.files()).isEmpty()) {
-            warnOnce("The journal and " + String.join(", ", deleted) + " have been deleted. Keep this peer running"
-                    + " until the next write creates a new journal, or save the tree with `fluxkeeper export`");
-            return false;
-        }
-        LOG.warn(
-                "peer {}: Files were deleted from the data directory: {}. Restarting to recreate them. Exclude"
-                        + " the data directory from cleanup jobs",
-                directory.self(),
-                String.join(", ", deleted));
-        restart(null);
-        return true;
-    }
-
-    private boolean isDue(Set<PeerId> linked) {
-        if (!linked.equals(lastTried)) {
-            lastTried = linked;
-            pause = 1;
-        } else if (checksToSkip-- > 0) {
-            return false;
-        }
-        checksToSkip = pause;
-        pause = directory.acceptsLoss() ? 2 : Math.min(PAUSE_CHECKS_MAX, 2 * pause);
-        return true;
-    }
-
-    private void repair(Set<PeerId> linked, List<RepairSource> others) throws IOException {
-        List<RepairSource> sources = new ArrayList<>(List.of(own));
-        sources.addAll(others);
-        DirectoryRepair exact =
-                DirectoryRepair.of(directory.files(), directory.states(), directory.self(), directory.algorithm());
-        RepairResult repaired = exact == null ? null : exact.attempt(sources);
-        if (repaired != null) {
-            install(repaired, "Repaired the state file and journal with copies from peers " + linked);
-            return;
-        }
-        boolean allLinked = areAllLinked(linked);
-        if (directory.acceptsLoss() && (allLinked || leaderlessChecks > ABSENT_PEER_CHECKS)) {
-            StringBuilder report = new StringBuilder();
-            RepairResult partial = new LossyRepair(
-                            directory.files(), directory.states(), directory.self(), directory.algorithm())
-                    .attempt(sources, peer.applied(), report::append);
-            if (partial != null) {
-                install(partial, report.toString());
-            }
-        } else if (exact != null && !linked.isEmpty()) {
-            warnOnce("Cannot repair the state file and journal up to " + exact.acknowledgedUpTo()
-                    + ": some rows or entries are also damaged or missing on peers " + linked + ". "
-                    + (allLinked
-                            ? "Restore a backup, or restart this peer once with --accept-loss to keep the intact data"
-                            : "Start the other peers, and keep the damaged-* files"));
-        }
-    }
-
-    private void install(RepairResult repaired, String what) throws IOException {
-        if (peer.hasLeader()) {
-            directory.states().delete(repaired.stateFile());
-        } else {
-            LOG.warn("peer {}: {}. Restarting; check this peer's disk", directory.self(), what);
-            restart(repaired);
-        }
-    }
-
-    private boolean areAllLinked(Set<PeerId> linked) {
-        Set<PeerId> voters = directory.votersIfReplicated();
-        return !voters.isEmpty()
-                && voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter));
-    }
-
-    /**
-     * Restarts the peer to replace its damaged state file, but only if all voters are linked and other peers have
-     * intact copies of the damaged rows. Waiting is safe, because the tree in memory is still intact. Restarting while
-     * a voter is missing could leave the ensemble without a quorum.
-     */
-    private void restartIfRepairable(Set<PeerId> linked, List<RepairSource> others) throws IOException {
-        if (!areAllLinked(linked)) {
-            return;
-        }
-        if (DirectoryRepair.isDamageCovered(own, others)) {
-            LOG.warn("peer {}: Restarting to replace the damaged state file; check this peer's disk", directory.self());
-            restart(null);
-        } else {
-            warnOnce("No other peer has an intact copy of the state file's damaged rows. Keep this peer running, and"
-                    + " save the tree, which is intact in memory, with `fluxkeeper export`");
-        }
-    }
-
-    private void restart(@Nullable RepairResult repaired) {
-        stopping = true;
-        peer.restart(repaired);
-    }
-
-    private void warnOnce(String message) {
-        if (!message.equals(lastWarning)) {
-            lastWarning = message;
-            LOG.warn("peer {}: {}", directory.self(), message);
-        }
+    private SortedMap<PeerId, RepairSource> sources(SortedMap<PeerId, Function<byte[], Mono<byte[]>>> links) {
+        SortedMap<PeerId, RepairSource> sources = new TreeMap<>();
+        links.forEach((peer, link) -> sources.put(peer, source(link)));
+        return sources;
     }
 
     private RepairSource source(Function<byte[], Mono<byte[]>> responder) {

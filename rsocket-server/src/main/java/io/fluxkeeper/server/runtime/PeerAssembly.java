@@ -22,6 +22,7 @@ import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.memory.WatchBudget;
+import io.fluxkeeper.core.repair.RepairDirectory;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.AddressAnnouncementCodec;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
@@ -65,7 +66,6 @@ import io.fluxkeeper.server.peer.ForeignPeers;
 import io.fluxkeeper.server.peer.PeerLinks;
 import io.fluxkeeper.server.peer.PeerLinksConfig;
 import io.fluxkeeper.server.process.Flags;
-import io.fluxkeeper.server.repair.RepairDirectory;
 import io.fluxkeeper.server.repair.RepairThread;
 import io.fluxkeeper.server.tls.PeerTls;
 import io.fluxkeeper.server.tls.PortTls;
@@ -441,7 +441,7 @@ public final class PeerAssembly implements PeerComponents {
                 host.ensembleId(),
                 why -> host.misplaced().accept(new StartException("The data directory " + config.data() + " " + why)));
         RepairDirectory opened = Objects.requireNonNull(directory, "the replica must be opened first");
-        Function<byte[], Mono<byte[]>> responder = opened.responder(host.store());
+        Function<byte[], Mono<byte[]>> responder = RepairThread.responder(opened, host.store());
         PeerLinks links = new PeerLinks(
                 linksConfig,
                 foreign,

@@ -3,6 +3,9 @@ package io.fluxkeeper.server.runtime;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.Journal;
+import io.fluxkeeper.core.repair.RepairPolicy;
+import io.fluxkeeper.core.replica.host.ClientPort;
+import io.fluxkeeper.core.replica.host.PeerPort;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.server.StartException;
@@ -12,16 +15,13 @@ import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.BlobTasks;
-import io.fluxkeeper.core.replica.host.ClientPort;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.PeerFailure;
 import io.fluxkeeper.server.loop.PeerMeters;
-import io.fluxkeeper.core.replica.host.PeerPort;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreTasks;
-import io.fluxkeeper.server.repair.RepairThread;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +101,7 @@ public interface PeerComponents {
             PeerMeters meters,
             RequestObservers requestObservers,
             Consumer<StartException> misplaced,
-            RepairThread.Peer repairs,
+            RepairPolicy.Peer repairs,
             PeerFailure failure) {}
 
     /**

@@ -6,8 +6,11 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.repair.RepairPolicy;
 import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.host.EffectExecutor;
+import io.fluxkeeper.core.replica.host.ReplicaListener;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.PeerFailedException;
@@ -20,12 +23,10 @@ import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.BlobThread;
 import io.fluxkeeper.server.loop.Delays;
 import io.fluxkeeper.server.loop.DiskThreads;
-import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.server.loop.JournalThread;
 import io.fluxkeeper.server.loop.PauseMonitor;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
-import io.fluxkeeper.core.replica.host.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
 import io.fluxkeeper.server.loop.ReplicaMailbox;
 import io.fluxkeeper.server.loop.ScrubSchedule;
@@ -33,7 +34,6 @@ import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreThread;
 import io.fluxkeeper.server.loop.WorkerThread;
 import io.fluxkeeper.server.process.HeapExhausted;
-import io.fluxkeeper.server.repair.RepairThread;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -585,7 +585,7 @@ public final class RunningPeer implements ReplicaListener {
      */
     record Restart(@Nullable RepairResult repaired) {}
 
-    private final class Repairs implements RepairThread.Peer {
+    private final class Repairs implements RepairPolicy.Peer {
 
         private final ScrubSchedule scrubber;
 

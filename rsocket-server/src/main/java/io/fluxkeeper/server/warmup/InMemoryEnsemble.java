@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.warmup;
 
-import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
@@ -24,6 +23,7 @@ import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.state.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

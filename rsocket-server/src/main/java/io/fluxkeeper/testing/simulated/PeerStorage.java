@@ -1,6 +1,5 @@
 package io.fluxkeeper.testing.simulated;
 
-import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -9,6 +8,7 @@ import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.host.StoragePort;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.PeerRecovery;
@@ -17,11 +17,11 @@ import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateSwitch;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
 import io.fluxkeeper.server.loop.Mailbox;
-import io.fluxkeeper.core.replica.host.StoragePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

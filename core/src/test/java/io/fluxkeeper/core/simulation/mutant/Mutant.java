@@ -90,6 +90,10 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, checkers, edits, 10_000_001);
     }
 
+    Mutant whereARowIsLost() {
+        return new Mutant(name, checkers, edits, 7_500_001);
+    }
+
     Mutant whereAMajorityIsDamaged() {
         return new Mutant(name, checkers, edits, 7_000_001);
     }

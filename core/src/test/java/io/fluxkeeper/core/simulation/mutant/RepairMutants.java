@@ -9,7 +9,15 @@ final class RepairMutants {
     private static final String HEALS = "damage heals";
     private static final String KEPT = "durable is kept";
 
-    static final List<Mutant> ALL = Stream.of(
+    private static final Mutant NO_SALVAGE = Mutant.of(
+                    "repair: accepting loss salvages nothing",
+                    "accepted loss heals",
+                    "repair/RepairPolicy",
+                    "if (partial != null) {",
+                    "if (false) {")
+            .whereARowIsLost();
+
+    private static final List<Mutant> OF_EXACT_REPAIR = Stream.of(
                     Mutant.of(
                             "repair: a start discards the damaged journal",
                             HEALS,
@@ -36,6 +44,9 @@ final class RepairMutants {
                             ""))
             .map(Mutant::whereAMajorityIsDamaged)
             .toList();
+
+    static final List<Mutant> ALL =
+            Stream.concat(OF_EXACT_REPAIR.stream(), Stream.of(NO_SALVAGE)).toList();
 
     static final List<Mutant> OF_PAXOS = List.of(
             Mutant.of("repair: undecided votes are forgotten", KEPT, "repair/LogRebuild", "records.add(vote);", "")
