@@ -78,7 +78,10 @@ public final class ImportZooKeeperCommand extends Tool {
             return;
         }
         if (out == null && !dryRun) {
-            throw new UsageException("no output file: pass --out FILE, or use --dry-run");
+            throw new UsageException(
+                    Files.exists(data)
+                            ? "no output file: pass --out FILE, or use --dry-run. To convert a zoo.cfg, name that file"
+                            : data + " does not exist; pass a zoo.cfg, or ZooKeeper's dataDir with --out FILE");
         }
         if (out != null) {
             requireNamed(out);

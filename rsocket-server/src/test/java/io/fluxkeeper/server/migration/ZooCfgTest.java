@@ -322,6 +322,12 @@ class ZooCfgTest {
     }
 
     @Test
+    void aRefusalNamesTheScriptWithTheUnknownOption() throws IOException {
+        Path script = Files.writeString(directory.resolve("java.env"), "JVMFLAGS=$SECURITY");
+        assertThatThrownBy(this::standalone).hasMessageContaining("JVMFLAGS includes $SECURITY in " + script);
+    }
+
+    @Test
     void eachServerKeepsItsOwnClientAddress() throws IOException {
         String text = "dataDir=" + directory + "\nserver.1=a:2888:3888;127.0.0.1:2181\nserver.2=b:2888:3888;2182";
         assertThatThrownBy(() -> converted(text)).hasMessageContaining("--id");

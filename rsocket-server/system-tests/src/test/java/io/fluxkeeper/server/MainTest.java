@@ -229,6 +229,7 @@ class MainTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             import-zookeeper DIR | 2 | pass --out FILE
+            import-zookeeper DIR/zoo.cgf | 2 | zoo.cgf does not exist
             export-zookeeper DIR --dry-run | 1 | is a directory, not a backup
             backup DIR/backup --admin no-port | 2 | --admin must be HOST:PORT
             restore | 2 | Missing required parameter

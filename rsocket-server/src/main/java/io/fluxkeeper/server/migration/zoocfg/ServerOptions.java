@@ -32,6 +32,7 @@ final class ServerOptions {
 
     private final ShellVariables variables =
             new ShellVariables(name -> VARIABLES.contains(name) || name.equals(DEBIAN_VARIABLE), ServerOptions::either);
+    private final List<String> scripts = new ArrayList<>();
     private boolean debian;
 
     /** Returns the scripts that exist for this {@code zoo.cfg}, in the order in which they run. */
@@ -52,6 +53,7 @@ final class ServerOptions {
     }
 
     void read(Path script, String text) {
+        scripts.add(script.toString());
         debian |= script.endsWith(DEBIAN_SCRIPT);
         try {
             variables.read(text);
@@ -86,7 +88,7 @@ final class ServerOptions {
         String options = variables.values().getOrDefault(variable, "");
         Matcher unknown = UNKNOWN_OPTIONS.matcher(options);
         if (unknown.find()) {
-            throw cannotKnow(variable + " includes " + unknown.group());
+            throw cannotKnow(variable + " includes " + unknown.group() + " in " + String.join(" or ", scripts));
         }
         return flags(options);
     }
