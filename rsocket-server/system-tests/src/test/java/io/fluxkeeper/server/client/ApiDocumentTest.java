@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,6 +55,9 @@ import reactor.core.publisher.Mono;
  */
 class ApiDocumentTest {
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
+
+    /** The first peer of a JVM also loads the server's classes. */
+    private static final Duration START = Duration.ofMinutes(1);
 
     @Test
     void everyRouteHasAnExampleAndEveryExampleARoute() throws Exception {
@@ -123,9 +127,9 @@ class ApiDocumentTest {
     }
 
     private static void onAFreshServer(Replay replay) throws Exception {
-        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1).block(ApiServer.SOON);
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1).block(START);
         try {
-            ensemble.ready().block(ApiServer.SOON);
+            ensemble.ready().block(START);
             HostPort address = ensemble.addresses().get(0);
             RSocket client = ApiServer.connector("application/json")
                     .connect(TcpClientTransport.create(address.host(), address.port()))
