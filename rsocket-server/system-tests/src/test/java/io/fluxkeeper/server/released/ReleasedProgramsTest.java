@@ -18,6 +18,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -72,6 +73,7 @@ class ReleasedProgramsTest {
 
     @ParameterizedTest
     @MethodSource(COMMITS)
+    @Timeout(300) // replays a whole transcript
     void cliCommandsAreBackwardCompatible(String commit) throws IOException {
         List<Ran> before = CliTranscript.read(withoutLeakedLockPaths(released(commit, "cli.txt")));
         List<Ran> today = CliTranscript.run(before.stream().map(Ran::command).toList());
