@@ -64,7 +64,7 @@ final class MajorityDamage {
         }
     }
 
-    /** Stops the clients for good, at a moment when all peers have the same checkpoint. */
+    /** Stops the clients permanently, once all peers have the same checkpoint. */
     void settle() {
         try {
             checkpointAll();
