@@ -49,7 +49,7 @@ public final class Main {
             err.println("fluxkeeper: the output could not be written: " + written.lost());
             code = Cli.OUTPUT_LOST;
         }
-        if (code == Interruption.EXIT_CODE) { // a job's supervisor has handled the signal
+        if (code == Interruption.EXIT_CODE && !ending.get()) { // a job's supervisor has handled the signal
             interrupted.set(true);
         }
         ended.countDown();

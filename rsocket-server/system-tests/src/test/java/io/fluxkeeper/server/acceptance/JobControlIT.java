@@ -67,6 +67,28 @@ class JobControlIT extends ShellScripts {
         assertThat(lock.awaitExit(DEADLINE)).isEqualTo(143);
     }
 
+    /** {@code timeout} signals first its child and then the whole process group, as systemd does. */
+    @Test
+    void aSignalToTheWholeGroupDoesNotCutOffTheCleanup() throws Exception {
+        ChildProcess timeout = startScript("exec timeout --preserve-status 10m fluxkeeper lock /l --"
+                + " bash -c 'trap \"sh worker\" EXIT; sh -c \"touch started; exec sleep 100\"'");
+        await().until(() -> file("started") != null);
+        timeout.signal("ALRM"); // makes its time run out
+
+        assertLockIsKeptUntilTheWorkerFinishes(QUIET);
+        assertThat(timeout.awaitExit(DEADLINE)).isEqualTo(143);
+    }
+
+    @Test
+    void sigtermEndsAStreamWithItsOwnExitCode() throws Exception {
+        client.at("/a").put("running").block(DEADLINE);
+        ChildProcess timeout = startScript("exec timeout --preserve-status 10m fluxkeeper mirror /a copy");
+        await().until(() -> file("copy") != null);
+        timeout.signal("ALRM");
+
+        assertThat(timeout.awaitExit(DEADLINE)).isEqualTo(143);
+    }
+
     /** Without its native library, the command line cannot adopt orphans and must find them by their environment. */
     @ParameterizedTest
     @CsvSource({"setsid env -i,", ", -Djna.nounpack=true"})
@@ -131,7 +153,7 @@ class JobControlIT extends ShellScripts {
         assertThat(script(command).code()).isEqualTo(75);
         client.raw().deleteSubtree("/l", true).block(DEADLINE);
         assertThat(holder.awaitExit(DEADLINE)).isEqualTo(76);
-        assertThat(holder.output()).contains("limit the session timeout to 1m");
+        assertThat(holder.output()).contains("limit the session timeout to 1m", "znode was deleted");
     }
 
     @Test

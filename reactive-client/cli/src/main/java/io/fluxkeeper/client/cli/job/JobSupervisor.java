@@ -65,6 +65,7 @@ public final class JobSupervisor {
     private final long startNanos = System.nanoTime();
 
     private @Nullable Watchdog watchdog;
+    private @Nullable GroupWitness witness;
     private @Nullable Integer stopCode;
     private boolean terminated;
     private boolean interrupted;
@@ -103,7 +104,9 @@ public final class JobSupervisor {
                 .map(signal -> Signals.handle(signal, () -> events.offer(signal)))
                 .toList();
         Disposable watching = lease.over().subscribe(null, null, () -> leaseOver = true);
-        try (Watchdog guard = startWatchdog(marker)) {
+        try (GroupWitness group = new GroupWitness(ownsProcess ? SIGNALS : List.of());
+                Watchdog guard = startWatchdog(marker)) {
+            witness = group;
             watchdog = guard;
             if (isLost()) {
                 return new Ending(0, true, false);
@@ -142,7 +145,12 @@ public final class JobSupervisor {
                 Duration left = sessionLeft.get();
                 // With this much of the session left, the lock's znode was deleted, and the next job may be running.
                 boolean deleted = left.compareTo(lossGraceMax.multipliedBy(3)) > 0;
-                terminate(job, deleted ? Duration.ZERO : Collections.min(List.of(lossGraceMax, left.dividedBy(2))));
+                if (deleted) {
+                    notice("the lock's znode was deleted");
+                    killAt = elapsed();
+                } else {
+                    terminate(job, Collections.min(List.of(lossGraceMax, left.dividedBy(2))));
+                }
             }
             if (exitedAt != NEVER && hasEnded(running) || elapsed() >= killAt && !kill(job) && lost) {
                 break;
@@ -215,14 +223,20 @@ public final class JobSupervisor {
             stopCode = STOP_SIGNALS.get(signal);
             terminated |= signal.equals("TERM");
             killAt = typed ? killAt : Math.min(killAt, elapsed() + rules.grace.toNanos());
-            Job.signal(
-                    signal,
-                    job.scan().stream()
-                            .filter(process -> !typed || !ProcFiles.isInForeground(process))
-                            .toList());
+            pass(signal, job::scan);
         } else if (!signal.equals(WAKE_UP)) {
-            Job.signal(signal, job.main().isAlive() ? List.of(job.main().toHandle()) : job.scan());
+            pass(signal, () -> job.main().isAlive() ? List.of(job.main().toHandle()) : job.scan());
         }
+    }
+
+    /** Sends the signal to those of the processes that have not just received it with this process group. */
+    private void pass(String signal, Supplier<List<ProcessHandle>> processes) {
+        boolean groupHasIt = witness != null && witness.hasReceived(signal);
+        Job.signal(
+                signal,
+                processes.get().stream()
+                        .filter(process -> !groupHasIt || ProcFiles.isInOtherGroup(process))
+                        .toList());
     }
 
     /** Sends SIGTERM at most once, so that the processes with which the job cleans up can finish. */
@@ -230,7 +244,7 @@ public final class JobSupervisor {
         killAt = Math.min(killAt, elapsed() + grace.toNanos());
         if (!terminated) {
             terminated = true;
-            Job.signal("TERM", job.scan());
+            pass("TERM", job::scan);
         }
     }
 
@@ -241,7 +255,11 @@ public final class JobSupervisor {
         running.forEach(ProcessHandle::destroyForcibly);
         boolean hopeful = elapsed() - killAt < Job.KILL_WAIT_MAX.toNanos();
         if (!running.isEmpty()) {
-            notice(hopeful ? "killing what did not end in time: " : "warning: cannot kill ", names);
+            notice(
+                    !hopeful
+                            ? "warning: cannot kill "
+                            : terminated || stopCode != null ? "killing what did not end in time: " : "killing ",
+                    names);
         }
         return hopeful;
     }

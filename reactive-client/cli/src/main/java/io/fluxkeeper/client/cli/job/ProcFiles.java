@@ -36,6 +36,11 @@ final class ProcFiles {
         return !group.isEmpty() && group.equals(stat(process, TERMINAL_GROUP));
     }
 
+    /** Whether the process belongs to another process group than this one. */
+    static boolean isInOtherGroup(ProcessHandle process) {
+        return !stat(process, GROUP).equals(stat(ProcessHandle.current(), GROUP));
+    }
+
     /** Whether the process has detached itself from both the session and the output of this one. */
     static boolean isDaemon(ProcessHandle process) {
         String session = stat(process, SESSION);
