@@ -103,6 +103,7 @@ tests:
       - {series: 'fluxkeeper_values_repaired_total{job="a", instance="1"}', values: '0x4 2x5'}
       - {series: 'fluxkeeper_store_damaged{job="a", instance="2"}', values: '0x4 1x5'}
       - {series: 'fluxkeeper_journal_damaged{job="a", instance="3"}', values: '0x4 1x5'}
+      - {series: 'fluxkeeper_store_repaired_total{job="a", instance="4"}', values: '0x4 1x5'}
       - {series: 'fluxkeeper_values_lost{job="a", instance="1"}', values: '0x4 3x5'}
     alert_rule_test:
       - {eval_time: 3m, alertname: FluxkeeperDiskDamage, exp_alerts: []}
@@ -116,6 +117,8 @@ tests:
             exp_annotations: {summary: "2 has found damage on its disk."}
           - exp_labels: {job: a, instance: "3", severity: warning}
             exp_annotations: {summary: "3 has found damage on its disk."}
+          - exp_labels: {job: a, instance: "4", severity: warning}
+            exp_annotations: {summary: "4 has found damage on its disk."}
       - eval_time: 8m
         alertname: FluxkeeperValuesLost
         exp_alerts:

@@ -110,7 +110,7 @@ groups:
       - alert: FluxkeeperDiskDamage
         expr: >
           fluxkeeper_store_damaged > 0 or fluxkeeper_journal_damaged > 0
-          or increase(fluxkeeper_values_repaired_total[1h]) > 0
+          or increase(fluxkeeper_values_repaired_total[1h]) > 0 or increase(fluxkeeper_store_repaired_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has found damage on its disk."

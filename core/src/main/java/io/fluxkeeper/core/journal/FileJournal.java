@@ -208,24 +208,19 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /**
-     * Returns the names of the required metadata files that are missing from the directory. Every member needs the sync
-     * marker and {@code peer.ensemble}.
-     */
-    public static List<String> missingMetadataFiles(FileSystemPort files) throws IOException {
-        List<String> missing = new ArrayList<>(List.of(SyncMarker.NAME, EnsembleFile.NAME));
-        missing.removeAll(files.list());
-        return missing;
-    }
-
-    private void recreateDeleted() throws IOException {
-        List<String> missing = missingMetadataFiles(files);
-        if (missing.contains(SyncMarker.NAME)) {
-            syncMarker.copyTo(files);
+    @Override
+    public List<String> recreateDeleted() throws IOException {
+        List<String> present = files.list();
+        List<String> recreated = new ArrayList<>();
+        if (!present.contains(SyncMarker.NAME)) {
+            syncMarker.recreateIn(files);
+            recreated.add(SyncMarker.NAME);
         }
-        if (missing.contains(EnsembleFile.NAME) && !membership.equals(PersistedMembership.NONE)) {
+        if (!present.contains(EnsembleFile.NAME) && !membership.equals(PersistedMembership.NONE)) {
             EnsembleFile.write(files, membership);
+            recreated.add(EnsembleFile.NAME);
         }
+        return recreated;
     }
 
     /**

@@ -35,6 +35,11 @@ public interface Journal extends AutoCloseable {
      */
     void distrustState() throws IOException;
 
+    /** Writes the journal's small metadata files again if they have been deleted, and returns their names. */
+    default List<String> recreateDeleted() throws IOException {
+        return List.of();
+    }
+
     /** The free space on the journal's disk, in bytes. */
     long freeBytes() throws IOException;
 

@@ -42,7 +42,9 @@ final class SyncMarker implements AutoCloseable {
      */
     private static final int EXTENDED_BYTES = SLOT_BYTES + Long.BYTES + Integer.BYTES;
 
-    private final FileSystemPort.OpenFile file;
+    /** Replaced only by the writing thread, and only while it holds {@link #forcing}. */
+    private FileSystemPort.OpenFile file;
+
     private final PeerId self;
     private final BinaryWriter encoded = new BinaryWriter(EXTENDED_BYTES);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(EXTENDED_BYTES);
@@ -237,9 +239,14 @@ final class SyncMarker implements AutoCloseable {
         }
     }
 
-    /** Recreates the file after it was deleted while open. */
-    void copyTo(FileSystemPort files) throws IOException {
-        FileCopy.write(file, files, NAME);
+    /** Recreates the file after it was deleted while open, and continues in the new one. */
+    void recreateIn(FileSystemPort files) throws IOException {
+        synchronized (forcing) {
+            try (FileSystemPort.OpenFile deleted = file) {
+                FileCopy.write(deleted, files, NAME);
+                file = files.open(NAME);
+            }
+        }
     }
 
     @Override

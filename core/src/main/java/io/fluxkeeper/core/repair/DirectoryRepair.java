@@ -7,10 +7,8 @@ import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.FileSystemPort;
-import io.fluxkeeper.core.store.RowPage;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.core.store.StateTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,25 +79,6 @@ public final class DirectoryRepair {
             }
         }
         return null;
-    }
-
-    /**
-     * Whether other peers have intact copies of all unreadable rows of this peer's current state file. If not, the tree
-     * in this peer's memory may be the only copy, and a restart would lose it.
-     */
-    public static boolean isDamageCovered(RepairSource own, List<RepairSource> others) throws IOException {
-        List<StateCopy> ownCopies = own.states();
-        StateCopy inUse = ownCopies.get(ownCopies.size() - 1);
-        List<StateCopy> copies =
-                statesOf(others).stream().filter(copy -> !copy.isEmpty()).toList();
-        for (StateTable table : StateTable.STORED) {
-            for (RowPage.Range gap : inUse.read(RowPage.Range.of(table), copies, rows -> {})) {
-                if (!StateCopy.merge(copies, gap, rows -> {}).isEmpty()) {
-                    return false;
-                }
-            }
-        }
-        return !copies.isEmpty();
     }
 
     static List<StateCopy> statesOf(List<RepairSource> sources) throws IOException {

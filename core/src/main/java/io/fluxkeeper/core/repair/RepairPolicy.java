@@ -5,22 +5,22 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.journal.DamagedJournal;
-import io.fluxkeeper.core.journal.FileJournal;
-import io.fluxkeeper.core.journal.JournalScan;
+import io.fluxkeeper.core.store.StateChunk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to repair damage to the state file or the journal, and runs {@link DirectoryRepair}. Every repair ends
- * by restarting the peer within the process. The repaired directory thus goes through normal startup recovery, and no
- * second piece of code has to validate it. Time is counted in calls of {@link #check}, and all I/O goes through ports,
- * so the server and the simulation run the same decisions.
+ * Decides when to repair with the help of other peers. It fetches what a {@link SelfRepairingStore} lacks, and runs
+ * {@link DirectoryRepair} for damage that was found at startup. That repair ends by restarting the peer, which is not
+ * serving, within the process. The repaired directory thus goes through normal startup recovery, and no second piece
+ * of code has to validate it. Time is counted in calls of {@link #check}, and all I/O goes through ports, so the server
+ * and the simulation run the same decisions.
  */
 public final class RepairPolicy {
     /**
@@ -34,8 +34,6 @@ public final class RepairPolicy {
      * ensemble.
      */
     private static final int ABSENT_PEER_CHECKS = 10;
-    /** Deleted files are looked for once per this many periodic checks. */
-    private static final int FILE_CHECKS = 5;
     /**
      * The maximum number of checks to skip between two repair attempts. The pause doubles after each failed attempt,
      * and is reset when the set of linked peers changes.
@@ -53,15 +51,14 @@ public final class RepairPolicy {
 
         boolean isServing();
 
-        /** Whether the scrubber has found damage in the current state file. */
-        boolean isStateDamaged();
+        /** See {@link SelfRepairingStore#missingBlocks}. */
+        List<String> missingBlocks();
 
-        /**
-         * Restarts the peer within this process.
-         *
-         * @param repaired the repaired state to install between stop and start, or null for a plain restart
-         */
-        void restart(@Nullable RepairResult repaired);
+        /** See {@link SelfRepairingStore#offerBlocks}. */
+        void offerBlocks(StateChunk blocks);
+
+        /** Restarts the peer within this process, and installs the repaired state between stop and start. */
+        void restart(RepairResult repaired);
     }
 
     private final RepairDirectory directory;
@@ -72,8 +69,6 @@ public final class RepairPolicy {
 
     private boolean restarting;
     private boolean mayHaveDamagedJournal = true;
-    private long checks;
-    private boolean filesWereMissing;
     private int leaderlessChecks;
     private Set<PeerId> lastTried = Set.of();
     private int pause = 1;
@@ -112,9 +107,7 @@ public final class RepairPolicy {
     }
 
     private void decide() throws IOException {
-        if ((++checks % FILE_CHECKS == 0 || filesWereMissing) && restartIfFilesDeleted()) {
-            return;
-        }
+        fetchMissingBlocks();
         Membership membership = peer.membership();
         leaderlessChecks = peer.hasLeader() ? 0 : leaderlessChecks + 1;
         if (membership == Membership.FOUNDED && peer.isServing() && mayHaveDamagedJournal) {
@@ -123,47 +116,27 @@ public final class RepairPolicy {
         }
         boolean stranded =
                 membership == Membership.LEARNER && mayHaveDamagedJournal && leaderlessChecks > LEADERLESS_CHECKS;
-        if (!stranded && !(membership == Membership.FOUNDED && peer.isStateDamaged())) {
-            return;
-        }
-        SortedMap<PeerId, RepairSource> linked = links.get();
-        if (!isDue(linked.keySet())) {
-            return;
-        }
-        List<RepairSource> others = List.copyOf(linked.values());
         if (stranded) {
-            repair(linked.keySet(), others);
-        } else {
-            restartIfRepairable(linked.keySet(), others);
+            SortedMap<PeerId, RepairSource> linked = links.get();
+            if (isDue(linked.keySet())) {
+                repair(linked.keySet(), List.copyOf(linked.values()));
+            }
         }
     }
 
-    /**
-     * Restarts the peer if its state file or metadata files have been deleted, because a graceful stop writes those
-     * files again. If the journal has been deleted too, the peer keeps running: a stop cannot write the journal again,
-     * so the following start would fail.
-     *
-     * @return whether a restart was triggered
-     */
-    private boolean restartIfFilesDeleted() throws IOException {
-        List<String> deleted = new ArrayList<>(FileJournal.missingMetadataFiles(directory.files()));
-        if (directory.states().names().isEmpty()) {
-            deleted.add("the state file");
+    /** Asks every peer, because a block that one of them returns may turn out to be an older, shorter version. */
+    private void fetchMissingBlocks() {
+        List<String> missing = peer.missingBlocks();
+        if (missing.isEmpty()) {
+            return;
         }
-        boolean confirmed = filesWereMissing; // check twice: a listing can miss a file that is being replaced
-        filesWereMissing = !deleted.isEmpty() && peer.membership() == Membership.FOUNDED && peer.isServing();
-        if (!filesWereMissing || !confirmed) {
-            return false;
-        }
-        if (JournalScan.segments(directory.files()).isEmpty()) {
-            warnOnce("The journal and " + String.join(", ", deleted) + " have been deleted. Keep this peer running"
-                    + " until the next write creates a new journal, or save the tree with `fluxkeeper export`");
-            return false;
-        }
-        warnings.accept("Files were deleted from the data directory: " + String.join(", ", deleted)
-                + ". Restarting to recreate them. Exclude the data directory from cleanup jobs");
-        restart(null);
-        return true;
+        links.get().forEach((id, source) -> {
+            try {
+                BlockFetch.from(source, new TreeSet<>(missing), peer::offerBlocks);
+            } catch (IOException | MalformedBytesException failed) {
+                warnOnce("Cannot fetch part of the change log from peer " + id + ": " + failed.getMessage());
+            }
+        });
     }
 
     private boolean isDue(Set<PeerId> linked) {
@@ -211,7 +184,8 @@ public final class RepairPolicy {
             directory.states().delete(repaired.stateFile());
         } else {
             warnings.accept(what + ". Restarting; check this peer's disk");
-            restart(repaired);
+            restarting = true;
+            peer.restart(repaired);
         }
     }
 
@@ -219,29 +193,6 @@ public final class RepairPolicy {
         Set<PeerId> voters = directory.votersIfReplicated();
         return !voters.isEmpty()
                 && voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter));
-    }
-
-    /**
-     * Restarts the peer to replace its damaged state file, but only if all voters are linked and other peers have
-     * intact copies of the damaged rows. Waiting is safe, because the tree in memory is still intact. Restarting while
-     * a voter is missing could leave the ensemble without a quorum.
-     */
-    private void restartIfRepairable(Set<PeerId> linked, List<RepairSource> others) throws IOException {
-        if (!areAllLinked(linked)) {
-            return;
-        }
-        if (DirectoryRepair.isDamageCovered(own, others)) {
-            warnings.accept("Restarting to replace the damaged state file; check this peer's disk");
-            restart(null);
-        } else {
-            warnOnce("No other peer has an intact copy of the state file's damaged rows. Keep this peer running, and"
-                    + " save the tree, which is intact in memory, with `fluxkeeper export`");
-        }
-    }
-
-    private void restart(@Nullable RepairResult repaired) {
-        restarting = true;
-        peer.restart(repaired);
     }
 
     private void warnOnce(String message) {

@@ -115,6 +115,9 @@ public final class RepairResponder {
         RowPage.Range range = new RowPage.Range(StateTable.STORED.get(table), in.readString(), in.readNullableString());
         try (StateSalvage state = open(inUse, name)) {
             RowPage page = state.read(range, pageBytes);
+            if (page.gapFollows() && name.equals(inUse.fileName())) {
+                inUse.reportDamage("rows that a repair has asked for cannot be read");
+            }
             BinaryWriter rows = ChunkCodec.write(page.rows());
             BinaryWriter out = new BinaryWriter()
                     .writeBoolean(page.gapFollows())

@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.repair.RewriteProgress;
 import io.fluxkeeper.core.replica.blob.BlobLoader;
 import io.fluxkeeper.core.replica.blob.BlobRepair;
 import io.fluxkeeper.core.replica.context.InternalReplyHandle;
@@ -92,6 +93,7 @@ public final class Replica {
     private final ConsistencyChecker digests;
     private final MembershipProcessor members;
     private final Checkpointer checkpointer;
+    private final RewriteProcessor rewrites;
     private final Applier applier;
     private final StallEvictor evictor;
 
@@ -186,6 +188,8 @@ public final class Replica {
                 context, sequencer, writes, reads, sessions, watches, recipes, fifo, digests, values, checkpointer);
         peerMessages = new PeerMessageDispatcher(context, forwards, writes, reads, sessions, digests);
         evictor = new StallEvictor(context, attachments, watches);
+        SpaceReclaimer reclaimer = new SpaceReclaimer(context, sequencer);
+        rewrites = new RewriteProcessor(context, checkpointer, reclaimer, () -> effects);
         processors = List.of(
                 values,
                 repair,
@@ -201,7 +205,8 @@ public final class Replica {
                 members,
                 new ContainerReaper(context, sequencer),
                 new TtlReaper(context, sequencer),
-                new SpaceReclaimer(context, sequencer),
+                reclaimer,
+                rewrites,
                 evictor);
     }
 
@@ -691,6 +696,16 @@ public final class Replica {
         }
 
         @Override
+        public void onStoreRewriting(ReplicaInput.StoreRewriting input) {
+            RewriteProgress progress = input.progress();
+            if (progress == null) {
+                rewrites.onEnded();
+            } else {
+                rewrites.onProgress(progress);
+            }
+        }
+
+        @Override
         public void onBlobsRead(ReplicaInput.BlobsRead input) {
             readEnded(input.number());
         }
@@ -814,7 +829,7 @@ public final class Replica {
             peer.onTransferDone();
             if (context.shuttingDown) {
                 writes.shutDown();
-                effects.add(new ReplicaEffect.ReadyToStop());
+                rewrites.afterRewrite(() -> effects.add(new ReplicaEffect.ReadyToStop()));
             }
         }
 

@@ -33,12 +33,10 @@ public final class Scrubber {
     /** The current phase; null between passes. */
     private @Nullable Phase phase;
 
-    private volatile boolean stateDamaged;
-
     /**
      * Creates an idle scrubber.
      *
-     * @param findings receives one message for the operator per damaged file
+     * @param findings receives one message for the operator per damaged data file; the store reports its own damage
      */
     public Scrubber(BlobFiles values, Consumer<String> findings) {
         this.values = values;
@@ -47,11 +45,6 @@ public final class Scrubber {
 
     public boolean isInPass() {
         return phase != null;
-    }
-
-    /** Whether the last pass found the state file damaged. May be called from any thread. */
-    public boolean isStateDamaged() {
-        return stateDamaged;
     }
 
     /**
@@ -104,7 +97,10 @@ public final class Scrubber {
             try {
                 return read();
             } catch (DamagedStateException | UncheckedIOException | MalformedBytesException damage) {
-                found(damage instanceof UncheckedIOException wrapper ? wrapper.getCause() : damage);
+                Throwable cause = damage instanceof UncheckedIOException ? damage.getCause() : damage;
+                if (cause instanceof DamagedStateException || cause instanceof MalformedBytesException) {
+                    store.reportDamage(String.valueOf(cause.getMessage()));
+                } // otherwise the file is being replaced, or its temporary copy is unreadable
                 end(blobRefs.sortedSoFar());
                 return 0;
             }
@@ -126,22 +122,10 @@ public final class Scrubber {
                 throw new DamagedStateException("the checkpoint's rows do not match its digest");
             }
             List<BlobRef> needed = blobRefs.sorted();
-            stateDamaged = false;
             values.damage()
                     .retain(name -> name.zxid() > applied.value() || Collections.binarySearch(needed, name) >= 0);
             end(needed);
             return 0;
-        }
-
-        private void found(@Nullable Throwable damage) {
-            if (!stateDamaged) {
-                findings.accept("The state file " + store.fileName() + " is damaged ("
-                        + (damage == null ? "" : damage.getMessage())
-                        + "). In an ensemble, this peer restarts to repair the file."
-                        + " If this peer is standalone, save its data with `fluxkeeper export`"
-                        + " before you stop it");
-            }
-            stateDamaged = true;
         }
 
         private void end(List<BlobRef> needed) {

@@ -338,6 +338,25 @@ public final class SessionTable {
         dirtyBytes = 0;
     }
 
+    /** A read-only view of the live sessions with a higher id, in id order. */
+    public Collection<LiveSession> after(SessionId id) {
+        return Collections.unmodifiableCollection(live.tailMap(id, false).values());
+    }
+
+    /** Reports the rows of a live session and its replies as new. */
+    public void report(LiveSession session, Sink sink) {
+        sink.sessionPut(true, 0, session.session());
+        long cxid = session.replies.first();
+        for (byte[] reply : session.replies.replies()) {
+            sink.replyRowAdded(session.session().id(), cxid++, reply);
+        }
+    }
+
+    /** Reports the rows of all ended sessions as new. */
+    public void reportEnded(Sink sink) {
+        ended.values().forEach(sink::endedAdded);
+    }
+
     /** An upper bound on the size of the large replies that have not been flushed. */
     public long dirtyBytes() {
         return dirtyBytes;

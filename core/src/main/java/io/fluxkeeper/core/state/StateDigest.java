@@ -2,6 +2,7 @@ package io.fluxkeeper.core.state;
 
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateTable;
+import org.jspecify.annotations.Nullable;
 
 /** Computes a state's digest from its rows, in any order, without loading the state. */
 public final class StateDigest {
@@ -13,12 +14,21 @@ public final class StateDigest {
             return; // blobs are covered by their references in other rows
         }
         for (int row = 0; row < chunk.keys().size(); row++) {
-            String key = chunk.keys().get(row);
-            byte[] bytes = chunk.values().get(row);
-            value += chunk.table() == StateTable.CHANGES
-                    ? StateRows.hashOfBlock(key, bytes)
-                    : RowHash.ofRow(RowHash.ofKey(chunk.table(), key), bytes, bytes.length);
+            value += hashOf(chunk.table(), chunk.keys().get(row), chunk.values().get(row));
         }
+    }
+
+    /** Accounts for a changed row. Null stands for an absent row. */
+    public void replace(StateTable table, String storedKey, byte @Nullable [] before, byte @Nullable [] after) {
+        value += (after == null ? 0 : hashOf(table, storedKey, after))
+                - (before == null ? 0 : hashOf(table, storedKey, before));
+    }
+
+    /** One row's share of the digest. */
+    public static long hashOf(StateTable table, String storedKey, byte[] row) {
+        return table == StateTable.CHANGES
+                ? StateRows.hashOfBlock(storedKey, row)
+                : RowHash.ofRow(RowHash.ofKey(table, storedKey), row, row.length);
     }
 
     /**

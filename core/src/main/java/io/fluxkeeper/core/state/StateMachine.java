@@ -389,6 +389,13 @@ public final class StateMachine {
         return rows.takeFullBlocks(flushed);
     }
 
+    /** Reads about {@code rowsMax} rows for a new state file. Call right after {@link #takeChanges}. */
+    public StateSlice slice(StateSlice.Position from, int rowsMax) {
+        return initialRowsDue
+                ? new StateSlice(from, List.of(), Map.of(), null)
+                : new StateScan(this, sessions, rowsMax).read(from);
+    }
+
     /** An order-independent digest of all rows. Equal states have equal digests. */
     public long digest() {
         return rows.digest();
@@ -559,10 +566,7 @@ public final class StateMachine {
     private void addInitialRows() {
         initialRowsDue = false;
         tree.reportBuiltIns(rows);
-        for (Map.Entry<String, Long> setting : sessions.settings().byName().entrySet()) {
-            rows.settingChanged(setting.getKey(), null, setting.getValue());
-        }
-        rows.settingChanged(TIME_SETTING, null, lastTimeMillis);
+        rows.settingsAdded(sessions.settings(), lastTimeMillis);
     }
 
     private void advanceTime(long timeMillis) {

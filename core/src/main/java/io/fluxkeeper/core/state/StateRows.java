@@ -6,6 +6,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.session.EndedSession;
+import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.RecordedReplies;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
@@ -177,6 +178,12 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     public void endedRemoved(EndedSession session) {
         String key = hex(session.ended().value());
         remove(StateTable.ENDED, key, hash(RowHash.ofKey(StateTable.ENDED, key), session::writeTo));
+    }
+
+    /** Records all rows of the settings table as new. */
+    void settingsAdded(EnsembleSettings settings, long lastTimeMillis) {
+        settings.byName().forEach((name, value) -> settingChanged(name, null, value));
+        settingChanged(StateMachine.TIME_SETTING, null, lastTimeMillis);
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
@@ -45,6 +46,13 @@ final class MvStateStore implements StateStore {
 
     /** Disables MVStore's time-based retention, which relies on a wall clock that can jump backwards. */
     private static final int NO_RETENTION = -1;
+
+    /**
+     * The heap that the rows of an unfinished file may take before they are written out. Frequent writes keep MVStore's
+     * write buffer small. Allocating a large buffer could fail, because a heap full of large values may have no
+     * contiguous free space.
+     */
+    private static final int UNFINISHED_BYTES_MAX = 3 << 20;
 
     static final String META_MAP = "meta";
     static final String META_KEY = "meta";
@@ -210,6 +218,11 @@ final class MvStateStore implements StateStore {
     }
 
     @Override
+    public StateMeta stagedMeta() {
+        return Objects.requireNonNullElse(pending.meta(), meta);
+    }
+
+    @Override
     public long uncommittedBytes() {
         return pending.bytes();
     }
@@ -228,7 +241,7 @@ final class MvStateStore implements StateStore {
                     compactor.beforeCommit();
                 }
                 writeMeta(next == null ? meta : next);
-            } catch (MVStoreException | IllegalStateException failure) {
+            } catch (RuntimeException | AssertionError failure) {
                 throw writeError(failure);
             }
             compactor.afterCommit(sizeBefore);
@@ -246,21 +259,21 @@ final class MvStateStore implements StateStore {
     }
 
     /**
-     * Writes an encoded row, or removes it if {@code stored} is null. Durable after the next commit or {@link #finish}.
+     * Writes an encoded row, or removes it if {@code stored} is null, and returns the previous one.
      */
-    void put(StateTable table, String key, byte @Nullable [] stored) {
-        if (stored == null) {
-            table(table).remove(key);
-        } else {
-            table(table).put(key, stored);
-        }
+    private byte @Nullable [] put(StateTable table, String key, byte @Nullable [] stored) {
+        return stored == null ? table(table).remove(key) : table(table).put(key, stored);
     }
 
-    /** Flushes the rows written so far, to free memory. The file is not a valid state until it has a meta record. */
-    void commitUnfinished() throws IOException {
+    /** Like {@link #put}, for a file that is not a valid state before {@link #finish}. Keeps the heap use bounded. */
+    byte @Nullable [] putUnfinished(StateTable table, String key, byte @Nullable [] stored) throws IOException {
         try {
-            store.commit();
-        } catch (MVStoreException | IllegalStateException failure) {
+            byte[] previous = put(table, key, stored);
+            if (store.getUnsavedMemory() > UNFINISHED_BYTES_MAX) {
+                store.commit();
+            }
+            return previous;
+        } catch (RuntimeException | AssertionError failure) {
             throw writeError(failure);
         }
     }
@@ -269,24 +282,29 @@ final class MvStateStore implements StateStore {
     void finish(StateMeta next) throws IOException {
         try {
             writeMeta(next);
-        } catch (MVStoreException | IllegalStateException failure) {
+        } catch (RuntimeException | AssertionError failure) {
             throw writeError(failure);
         }
     }
 
     /**
-     * Converts a write failure to an {@code IOException} that names the root cause. MVStore's own message gives only a
-     * file position, which does not help the operator.
+     * Converts a failed commit to an {@code IOException}. A commit also reads pages, and MVStore may throw anything on a
+     * corrupt one, so a failure without another known cause counts as damage. Otherwise the message names the root
+     * cause, because MVStore's own gives only a file position.
      */
-    private IOException writeError(RuntimeException failure) {
-        if (failure instanceof MVStoreException corrupt && corrupt.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT) {
-            return readError(fileName, corrupt); // a commit also reads pages, so it can find corruption
-        }
+    private IOException writeError(Throwable failure) {
+        boolean isDamage = true;
         Throwable reason = failure;
-        while (reason.getCause() != null) {
-            reason = reason.getCause();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            reason = cause;
+            isDamage &= !(cause instanceof OutOfMemoryError
+                    || cause instanceof Invariant.Broken
+                    || cause instanceof MVStoreException known
+                            && known.getErrorCode() == DataUtils.ERROR_WRITING_FAILED);
         }
-        return new IOException("cannot write to " + fileName + ": " + reason.getMessage(), failure);
+        return isDamage
+                ? readError(fileName, failure)
+                : new IOException("cannot write to " + fileName + ": " + reason.getMessage(), failure);
     }
 
     private void writeMeta(StateMeta next) throws IOException {
@@ -322,9 +340,8 @@ final class MvStateStore implements StateStore {
      */
     @Override
     public Pin pinOnDisk() throws IOException {
-        if (!files.list().contains(fileName)) {
-            throw new DamagedStateException(
-                    fileName + " has been deleted; the peer will recreate the file when it shuts down cleanly");
+        if (isDeleted()) {
+            throw new DamagedStateException("it has been deleted");
         }
         Pin held = new VersionPin(() -> {});
         MvStateStore second = start(files, fileName, peer, held::close, file.readOnly());
@@ -346,9 +363,19 @@ final class MvStateStore implements StateStore {
 
     @Override
     public void recreateIfDeleted() throws IOException {
-        if (!files.list().contains(fileName)) {
+        if (isDeleted()) {
             FileCopy.write(file.readOnly(), files, fileName);
         }
+    }
+
+    @Override
+    public boolean isDeleted() throws IOException {
+        return !files.list().contains(fileName);
+    }
+
+    @Override
+    public boolean hasRoomForCopy() throws IOException {
+        return files.freeBytes() > (isDeleted() ? 2 : 1) * file.size();
     }
 
     @Override

@@ -9,13 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The MVStore state files of a data directory. Each is used by one thread at a time, which must not be interrupted. */
 public final class MvStateStores implements StateDirectory {
-    /**
-     * The approximate number of bytes between two intermediate commits of an incoming snapshot. Frequent commits keep
-     * MVStore's write buffer small. Allocating a large buffer could fail, because a heap full of large values may have
-     * no contiguous free space.
-     */
-    private static final long RECEIVED_BYTES_MAX = 2 << 20;
-
     /** The maximum number of replaced state files that are kept for the operator. */
     private static final int KEPT_MAX = 3;
 
@@ -51,12 +44,12 @@ public final class MvStateStores implements StateDirectory {
 
     @Override
     public StateReceiver receive() throws IOException {
-        String name;
-        synchronized (namingLock) {
-            name = StateFileNames.freeReceiving(files.list()::contains);
-            files.create(name).close();
-        }
-        return new Receiver(name, MvStateStore.create(files, name, peer));
+        return new Receiver(new NewFile());
+    }
+
+    @Override
+    public StateReplacement replace(String fileName) throws IOException {
+        return new Replacement(new NewFile(), fileName);
     }
 
     @Override
@@ -148,17 +141,39 @@ public final class MvStateStores implements StateDirectory {
         return new MvSalvage(fileName, peer, file, file);
     }
 
-    /** Writes a snapshot to a temporary file, and renames the file once it is complete. */
-    private final class Receiver implements StateReceiver {
-        private final String name;
-        private final MvStateStore store;
-        private long bytes;
+    /** A state file that has a temporary name until it is complete. */
+    private final class NewFile {
+        final String name;
+        final MvStateStore store;
 
-        Receiver(String name, MvStateStore store) {
-            this.name = name;
-            this.store = store;
+        NewFile() throws IOException {
+            synchronized (namingLock) {
+                name = StateFileNames.freeReceiving(files.list()::contains);
+                files.create(name).close();
+            }
+            store = MvStateStore.create(files, name, peer);
         }
 
+        /** Makes the file durable under its final name, and returns that name. */
+        String finish(StateMeta meta, @Nullable String replaced) throws IOException {
+            store.finish(meta);
+            store.close();
+            String finalName;
+            synchronized (namingLock) {
+                finalName = replaced == null ? StateFileNames.free(meta.applied(), files.list()::contains) : replaced;
+                files.rename(name, finalName);
+            }
+            files.syncDirectory();
+            return finalName;
+        }
+
+        void delete() throws IOException {
+            store.close();
+            files.delete(name);
+        }
+    }
+
+    private record Receiver(NewFile file) implements StateReceiver {
         @Override
         public void accept(StateChunk chunk) throws IOException {
             if (!chunk.isIntact()) {
@@ -166,37 +181,60 @@ public final class MvStateStores implements StateDirectory {
             }
             for (int i = 0; i < chunk.keys().size(); i++) {
                 String key = chunk.keys().get(i);
-                byte[] stored =
-                        StoredRow.encode(chunk.table(), key, chunk.values().get(i));
-                store.put(chunk.table(), key, stored);
-                bytes += key.length() + stored.length;
-            }
-            if (bytes > RECEIVED_BYTES_MAX) {
-                store.commitUnfinished();
-                bytes = 0;
+                file.store.putUnfinished(
+                        chunk.table(),
+                        key,
+                        StoredRow.encode(chunk.table(), key, chunk.values().get(i)));
             }
         }
 
         @Override
         public String finish(StateMeta meta) throws IOException {
-            store.finish(meta);
-            store.close();
-            String finalName;
-            synchronized (namingLock) {
-                finalName = StateFileNames.free(meta.applied(), files.list()::contains);
-                files.rename(name, finalName);
-            }
-            files.syncDirectory();
-            return finalName;
+            return file.finish(meta, null);
         }
 
         @Override
         public void abort() {
             try {
-                store.close();
-                files.delete(name);
+                file.delete();
             } catch (IOException ignored) {
                 // The file still has its temporary name, so the next startup deletes it.
+            }
+        }
+    }
+
+    private static final class Replacement implements StateReplacement {
+        private final NewFile file;
+        private final String replaced;
+        private boolean finished;
+
+        Replacement(NewFile file, String replaced) {
+            this.file = file;
+            this.replaced = replaced;
+        }
+
+        @Override
+        public byte @Nullable [] put(StateTable table, String key, byte @Nullable [] value) throws IOException {
+            byte[] previous =
+                    file.store.putUnfinished(table, key, value == null ? null : StoredRow.encode(table, key, value));
+            return previous == null ? null : StoredRow.decode(table, key, previous);
+        }
+
+        @Override
+        public StateChunk read(StateTable table, String fromKey, int bytesMax) throws IOException {
+            return file.store.read(table, fromKey, bytesMax);
+        }
+
+        @Override
+        public void finish(StateMeta meta) throws IOException {
+            file.finish(meta, replaced);
+            finished = true;
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (!finished) { // otherwise a snapshot transfer may have taken the temporary name
+                file.delete();
             }
         }
     }

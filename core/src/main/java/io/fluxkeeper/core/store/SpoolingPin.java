@@ -59,7 +59,7 @@ final class SpoolingPin implements StateStore.Pin {
             @Override
             public boolean hasNext() {
                 if (closed) {
-                    throw new IllegalStateException("cannot read the checkpoint: its reader is already closed");
+                    throw new UncheckedIOException(new IOException("the state file has been closed or replaced"));
                 }
                 return readPosition < writePosition
                         || unwritten != null

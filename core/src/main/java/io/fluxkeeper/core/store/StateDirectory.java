@@ -36,7 +36,4 @@ public interface StateDirectory extends StateStores {
      * #keepDamaged}, if any, and the new name of {@code fileName}, if {@link #keepAllBut} has renamed that file.
      */
     List<String> setAside(String fileName) throws IOException;
-
-    /** Opens a possibly corrupt file to read its intact rows. The file must not be in use. */
-    StateSalvage salvage(String fileName) throws IOException;
 }

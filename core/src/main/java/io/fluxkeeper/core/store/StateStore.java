@@ -30,6 +30,11 @@ public interface StateStore extends AutoCloseable {
     /** Buffers a delta. It is neither durable nor visible to {@link #pin} until {@link #commit}. */
     void stage(StateDelta delta) throws IOException;
 
+    /** The metadata that the next checkpoint would have. */
+    default StateMeta stagedMeta() {
+        return meta();
+    }
+
     /** The approximate size of the buffered changes. */
     long uncommittedBytes();
 
@@ -70,7 +75,7 @@ public interface StateStore extends AutoCloseable {
     }
 
     /** Opens the last checkpoint for reading, skipping corrupt rows. Close the reader before the next commit. */
-    StateSalvage salvage();
+    StateSalvage salvage() throws IOException;
 
     /**
      * If the state file has been deleted while open, recreates it by copying from the open file descriptor. Call this
@@ -84,6 +89,19 @@ public interface StateStore extends AutoCloseable {
      */
     default boolean pollDamage() {
         return false;
+    }
+
+    /** Reports damage that the caller has found in this store's file. A store that cannot repair itself ignores it. */
+    default void reportDamage(String reason) {}
+
+    /** Whether the state file has been deleted while open. */
+    default boolean isDeleted() throws IOException {
+        return false;
+    }
+
+    /** Whether the disk has room for a second copy of the state file. */
+    default boolean hasRoomForCopy() throws IOException {
+        return true;
     }
 
     /** The name of the state file in the data directory. */

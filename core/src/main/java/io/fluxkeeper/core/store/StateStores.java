@@ -14,6 +14,12 @@ public interface StateStores {
     /** Creates a new file for a snapshot from another peer. The file is not used until it is installed. */
     StateReceiver receive() throws IOException;
 
+    /** Creates a new file that will replace the given one. */
+    StateReplacement replace(String fileName) throws IOException;
+
+    /** Opens a possibly corrupt file to read its intact rows. The file must not be in use. */
+    StateSalvage salvage(String fileName) throws IOException;
+
     /** Deletes an obsolete file. Does nothing if the file does not exist. */
     void delete(String fileName) throws IOException;
 

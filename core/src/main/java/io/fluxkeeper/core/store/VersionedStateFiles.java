@@ -164,6 +164,11 @@ public final class VersionedStateFiles implements StateDirectory {
     }
 
     @Override
+    public StateReplacement replace(String fileName) {
+        return new Replacement(fileName);
+    }
+
+    @Override
     public void delete(String fileName) {
         files.remove(fileName);
     }
@@ -304,6 +309,11 @@ public final class VersionedStateFiles implements StateDirectory {
         }
 
         @Override
+        public StateMeta stagedMeta() {
+            return Objects.requireNonNullElse(pending.meta(), meta());
+        }
+
+        @Override
         public long uncommittedBytes() {
             return pending.bytes();
         }
@@ -416,6 +426,42 @@ public final class VersionedStateFiles implements StateDirectory {
 
         @Override
         public void abort() {
+            // Nothing to delete: the file is only registered by finish().
+        }
+    }
+
+    private final class Replacement implements StateReplacement {
+        private final Map<StateTable, TreeMap<String, byte[]>> rows = new EnumMap<>(StateTable.class);
+        private final String replaced;
+
+        Replacement(String replaced) {
+            this.replaced = replaced;
+        }
+
+        private TreeMap<String, byte[]> table(StateTable table) {
+            return rows.computeIfAbsent(table, absent -> new TreeMap<>());
+        }
+
+        @Override
+        public byte @Nullable [] put(StateTable table, String key, byte @Nullable [] value) {
+            byte[] previous = value == null
+                    ? table(table).remove(key)
+                    : table(table).put(key, StoredRow.encode(table, key, value));
+            return previous == null ? null : StoredRow.valueOf(previous);
+        }
+
+        @Override
+        public StateChunk read(StateTable table, String fromKey, int bytesMax) {
+            return ChunkIterator.chunk(table, rows(new TreeMap<>(table(table).tailMap(fromKey))), bytesMax);
+        }
+
+        @Override
+        public void finish(StateMeta meta) {
+            files.put(replaced, new SimulatedStateFile(new Version(meta, rows)));
+        }
+
+        @Override
+        public void close() {
             // Nothing to delete: the file is only registered by finish().
         }
     }

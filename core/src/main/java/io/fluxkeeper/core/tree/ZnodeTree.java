@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -359,6 +360,24 @@ public final class ZnodeTree {
     /** Reports to the sink the rows that have changed since the last call. */
     public void flushRows(Sink sink) {
         dirty.flush(sink, znodes::flushed);
+    }
+
+    /**
+     * Reports the rows of znodes as new, in path order, until {@code full} holds.
+     *
+     * @param after the exclusive lower bound, which need not exist; null to start at the root
+     * @return the last path reported; null at the end of the tree
+     */
+    public @Nullable String reportRows(@Nullable String after, Sink sink, BooleanSupplier full) {
+        byte[] from = after == null ? new byte[0] : PathKeys.of(after + '\0');
+        for (PageCursor record = znodes.pages().seek(from); record.isOnRecord(); record.next()) {
+            ZnodeEntry entry = znodes.unpack(record);
+            sink.znodeRowPut(entry.path, true, entry.znode);
+            if (full.getAsBoolean()) {
+                return entry.path;
+            }
+        }
+        return null;
     }
 
     /** An upper bound on the number of rows that {@link #flushRows} would report. */

@@ -106,7 +106,22 @@ final class BlobStateStore implements StateStore {
     }
 
     @Override
-    public StateSalvage salvage() {
+    public boolean isDeleted() throws IOException {
+        return rows.isDeleted();
+    }
+
+    @Override
+    public boolean hasRoomForCopy() throws IOException {
+        return rows.hasRoomForCopy();
+    }
+
+    @Override
+    public StateMeta stagedMeta() {
+        return rows.stagedMeta();
+    }
+
+    @Override
+    public StateSalvage salvage() throws IOException {
         return rows.salvage();
     }
 

@@ -5,6 +5,8 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDirectory;
+import io.fluxkeeper.core.store.StateReplacement;
+import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateStores.StateReceiver;
@@ -53,6 +55,16 @@ public final class BlobStateStores implements StateStores {
     @Override
     public StateReceiver receive() throws IOException {
         return new BlobStateReceiver(states.receive(), values.writer());
+    }
+
+    @Override
+    public StateReplacement replace(String fileName) throws IOException {
+        return states.replace(fileName);
+    }
+
+    @Override
+    public StateSalvage salvage(String fileName) throws IOException {
+        return states.salvage(fileName);
     }
 
     @Override

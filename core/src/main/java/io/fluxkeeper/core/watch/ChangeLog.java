@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -492,6 +493,11 @@ public final class ChangeLog {
     /** Returns the blocks that begin at or before the transaction, newest first. */
     Collection<ChangeBlock> blocksBackFrom(Zxid zxid) {
         return blocks.headMap(zxid, true).descendingMap().values();
+    }
+
+    /** Returns all blocks, oldest first. */
+    public Collection<ChangeBlock> blocks() {
+        return Collections.unmodifiableCollection(blocks.values());
     }
 
     /** The first transaction in the log; null if the log is empty. */

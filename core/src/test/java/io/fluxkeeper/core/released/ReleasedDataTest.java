@@ -3,11 +3,16 @@ package io.fluxkeeper.core.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
+import io.fluxkeeper.core.state.StateDigest;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.windows.WindowsFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,8 +47,28 @@ class ReleasedDataTest {
                     assertThat(StateText.of(recovered))
                             .as("peer %d, %s", id, start)
                             .isEqualTo(released.peer(id));
+                    assertThat(digestOfRowsInMemory(recovered.state()))
+                            .as("a state file that is written from memory")
+                            .isEqualTo(recovered.state().digest());
                 }
             }
         }
+    }
+
+    private static long digestOfRowsInMemory(StateMachine state) {
+        long digest = 0;
+        for (StateSlice.Position from = StateSlice.Position.START; from != null; ) {
+            StateSlice slice = state.slice(from, 10);
+            for (StateChange row : slice.rows()) {
+                BinaryWriter value = new BinaryWriter();
+                row.value().writeTo(value);
+                digest += StateDigest.hashOf(row.table(), row.table().storedKey(row.key()), value.toByteArray());
+            }
+            digest += slice.storedBlocks().values().stream()
+                    .mapToLong(hash -> hash)
+                    .sum();
+            from = slice.next();
+        }
+        return digest;
     }
 }

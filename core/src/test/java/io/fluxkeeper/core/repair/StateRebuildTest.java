@@ -108,8 +108,6 @@ class StateRebuildTest {
             peer(1, rows()).overwrite("<77>", offset, new byte[2]);
         }
 
-        assertThat(DirectoryRepair.isDamageCovered(peers.get(0).source, List.of(peers.get(1).source)))
-                .isTrue();
         assertThat(rebuilt(peers.get(0))).isEqualTo(rows());
     }
 
@@ -124,21 +122,7 @@ class StateRebuildTest {
     }
 
     @Test
-    void aRunningPeerDoesNotRestartIfItsMemoryHasTheOnlyCopyOfARow() throws IOException {
-        Peer first = peer(1, rows());
-        Peer second = peer(1, rows());
-        first.damageRow(10);
-        second.damageRow(500);
-        assertThat(DirectoryRepair.isDamageCovered(first.source, List.of(second.source)))
-                .isTrue();
-
-        second.damageRow(10);
-        assertThat(DirectoryRepair.isDamageCovered(first.source, List.of(second.source)))
-                .isFalse();
-    }
-
-    @Test
-    void corruptionFoundByASnapshotTransferIsReportedOnceToTheScrubber() throws IOException {
+    void corruptionFoundByASnapshotTransferIsReportedOnce() throws IOException {
         Peer peer = peer(1, rows());
         peer.damageRow(2_000);
         assertThat(peer.store.pollDamage()).isFalse();

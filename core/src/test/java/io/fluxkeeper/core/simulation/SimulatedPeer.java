@@ -367,6 +367,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         if (replica != null) {
             repairs.tick();
         }
+        if (replica != null) {
+            trying(transfers::repairStep);
+        }
     }
 
     /** Marks the disk as damaged, for callers that damage it directly. */

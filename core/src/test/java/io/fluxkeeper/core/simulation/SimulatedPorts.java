@@ -8,6 +8,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.host.PeerPort;
 import io.fluxkeeper.core.replica.host.ReplicaListener;
 import io.fluxkeeper.core.replica.host.StoragePort;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
 import java.util.List;
 import java.util.SortedMap;
@@ -84,6 +85,11 @@ final class SimulatedPorts implements PeerPort, StoragePort, ReplicaListener {
                 peer.transfers().commitAhead(delta.ahead());
             }
         });
+    }
+
+    @Override
+    public void rewriteRows(StateSlice slice) {
+        peer.trying(() -> peer.transfers().rewriteRows(slice));
     }
 
     @Override

@@ -9,10 +9,11 @@ import io.fluxkeeper.core.repair.RepairPolicy;
 import io.fluxkeeper.core.repair.RepairResponder;
 import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.repair.RepairSource;
+import io.fluxkeeper.core.store.StateChunk;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link RepairPolicy} for one process of a simulated peer. */
 final class SimulatedRepairThread implements RepairPolicy.Peer {
@@ -81,20 +82,22 @@ final class SimulatedRepairThread implements RepairPolicy.Peer {
         return peer.view().status().serving();
     }
 
-    /** The simulation damages state files only while their peer is down. */
     @Override
-    public boolean isStateDamaged() {
-        return false;
+    public List<String> missingBlocks() {
+        return peer.transfers().store().missingBlocks();
     }
 
     @Override
-    public void restart(@Nullable RepairResult repaired) {
+    public void offerBlocks(StateChunk blocks) {
+        peer.later(1, () -> peer.transfers().offerBlocks(blocks));
+    }
+
+    @Override
+    public void restart(RepairResult repaired) {
         simulation.faults().restart(peer.id, 1);
-        if (repaired != null) {
-            peer.trying(() -> {
-                boolean installed = peer.disk().install(repaired);
-                peer.event(installed ? 13 : 14, () -> installed ? "is repaired" : "has moved on, and drops its repair");
-            });
-        }
+        peer.trying(() -> {
+            boolean installed = peer.disk().install(repaired);
+            peer.event(installed ? 13 : 14, () -> installed ? "is repaired" : "has moved on, and drops its repair");
+        });
     }
 }

@@ -3,12 +3,17 @@ package io.fluxkeeper.core.simulation;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.scrub.Scrubber;
+import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.state.StateSlice;
+import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
@@ -35,7 +40,8 @@ final class SimulatedStoreThread {
     private final SplittableRandom random;
     private final Map<Long, StateStore.Pin> pins = new HashMap<>();
     private final StateStores stores;
-    private StateStore store;
+    private final RewriteInputs rewriteInputs;
+    private SelfRepairingStore store;
     private boolean committing;
     private boolean cleaning;
 
@@ -44,8 +50,9 @@ final class SimulatedStoreThread {
         this.simulation = simulation;
         this.peer = peer;
         this.random = random;
-        this.store = recovered.store();
         this.stores = recovered.stores();
+        this.rewriteInputs = new RewriteInputs(peer::take, warning -> peer.event(16, () -> warning), () -> {});
+        this.store = new SelfRepairingStore(recovered.store(), stores, rewriteInputs);
     }
 
     void fold(ReplicaFold fold) throws IOException {
@@ -53,6 +60,22 @@ final class SimulatedStoreThread {
         if (!committing && random.nextInt(simulation.hasLargeValues() ? 2 : 8) == 0) {
             committing = true;
             peer.later(random.nextInt(30), this::commit);
+        }
+    }
+
+    void rewriteRows(StateSlice slice) throws IOException {
+        store.accept(slice);
+    }
+
+    void offerBlocks(StateChunk blocks) throws IOException {
+        store.offerBlocks(blocks);
+    }
+
+    void repairStep() throws IOException {
+        try {
+            store.repairStep();
+        } catch (DamagedStateException wrong) {
+            throw new Violation(RunningDamage.CHECKER, "%s: %s", peer.id, wrong.getMessage());
         }
     }
 
@@ -108,7 +131,7 @@ final class SimulatedStoreThread {
         return committed();
     }
 
-    StateStore store() {
+    SelfRepairingStore store() {
         return store;
     }
 
@@ -134,6 +157,10 @@ final class SimulatedStoreThread {
 
     private void commit() throws IOException {
         store.commit();
+        if (store.isRewriting()) {
+            committing = false;
+            return;
+        }
         StateMeta meta = store.meta();
         peer.later(1 + random.nextInt(10), () -> {
             committing = false;
@@ -170,7 +197,12 @@ final class SimulatedStoreThread {
         } else if (effect instanceof Effect.DiscardSnapshot discard) {
             peer.disk().states().delete(discard.file());
         } else if (effect instanceof Effect.InstallSnapshot install) {
-            StateSwitch.run(stores, store, install.file(), install.keepOld(), opened -> store = opened);
+            StateSwitch.run(
+                    stores,
+                    store,
+                    install.file(),
+                    install.keepOld(),
+                    opened -> store = new SelfRepairingStore(opened, stores, rewriteInputs));
             if (install.keepOld()) {
                 peer.disk().states().synced();
             }
@@ -190,8 +222,9 @@ final class SimulatedStoreThread {
     private void offer(Effect.PinSnapshot offer) throws IOException {
         store.commit();
         peer.disk().states().synced();
-        pins.put(offer.transfer(), store.pin());
-        StateMeta meta = store.meta();
+        StateStore.Pin pin = store.pin();
+        pins.put(offer.transfer(), pin);
+        StateMeta meta = pin.meta();
         peer.input(new Input.SnapshotPinned(offer.transfer(), meta.applied(), meta.chain(), meta.digest()));
     }
 

@@ -90,6 +90,7 @@ final class Simulation {
     private final AclOperator permissions;
     private final Corruption corruption;
     private final MajorityDamage majorityDamage;
+    private final RunningDamage runningDamage;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -165,6 +166,7 @@ final class Simulation {
         acceptedLoss = new UnsafeRecoveries(this, seed);
         corruption = new Corruption(this, seed);
         majorityDamage = new MajorityDamage(this, seed);
+        runningDamage = new RunningDamage(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
             PeerId id = new PeerId(i);
             SimulatedPeer peer = new SimulatedPeer(this, id, random.split());
@@ -230,6 +232,7 @@ final class Simulation {
                 oneTick();
                 faults.cause();
                 grayFailures.cause();
+                runningDamage.causeFalseAlarm();
             }
             healing = true;
             clients.forEach(client -> client.fallSilent(0));
@@ -286,6 +289,7 @@ final class Simulation {
                 corruption.run();
                 runUntilDone("after damage at several peers", List.of());
             }
+            runningDamage.run();
             peers.values().forEach(this::readEverything);
             checkers.ended();
             peers.values().forEach(SimulatedPeer::audit);
@@ -339,7 +343,7 @@ final class Simulation {
 
     /** The ensemble's initial settings. */
     EnsembleSettings founding() {
-        return permissions.founding(options.founding(operator.foundingVersion()));
+        return runningDamage.founding(permissions.founding(options.founding(operator.foundingVersion())));
     }
 
     void oneTick() {

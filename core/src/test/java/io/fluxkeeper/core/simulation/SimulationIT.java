@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,15 @@ class SimulationIT {
         SimulationRun.Totals totals =
                 new SimulationRun(consensus, false, each -> {}).run(LostRow.FIRST_SEED + 1, LostRow.FIRST_SEED + 12);
         assertThat(totals.wentAlone()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
+    void runningPeersReplaceTheirDamagedStateFiles(String consensus) throws InterruptedException {
+        for (long first : List.of(RunningDamage.FIRST_SEED, LargeValues.FIRST_SEED + RunningDamage.FIRST_SEED)) {
+            new SimulationRun(consensus, false, each -> {}).run(first + 1, first + 8);
+        }
     }
 
     /** The ensemble is bootstrapped from a backup that some of its peers have. */

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.host.StoragePort;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
 
 /** Passes the replica's disk work to the threads that do it. */
@@ -32,6 +33,11 @@ public record DiskThreads(JournalThread journal, StoreThread store, BlobThread b
     @Override
     public void applyDelta(StateDelta delta) {
         store.applyDelta(delta);
+    }
+
+    @Override
+    public void rewriteRows(StateSlice slice) {
+        store.rewriteRows(slice);
     }
 
     @Override

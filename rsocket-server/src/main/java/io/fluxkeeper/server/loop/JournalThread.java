@@ -48,6 +48,8 @@ public final class JournalThread implements WorkerThread.Work {
      */
     private static final int NEAR_FLOOR_CHECKS = 20;
 
+    private static final Duration FILE_CHECK_INTERVAL = Duration.ofSeconds(5);
+
     private final Journal journal;
     private final Mailbox mailbox;
     private final Settings settings;
@@ -86,6 +88,7 @@ public final class JournalThread implements WorkerThread.Work {
     private boolean idleDue = true;
     private long idleAtNanos;
     private long spaceCheckAtNanos = System.nanoTime();
+    private long fileCheckAtNanos = System.nanoTime() + FILE_CHECK_INTERVAL.toNanos();
 
     /**
      * Creates the thread without starting it.
@@ -197,11 +200,25 @@ public final class JournalThread implements WorkerThread.Work {
             spaceCheckAtNanos = now + settings.spaceCheckInterval().toNanos();
             checkSpace();
         }
+        if (now - fileCheckAtNanos >= 0) {
+            fileCheckAtNanos = now + FILE_CHECK_INTERVAL.toNanos();
+            recreateDeleted();
+        }
         if (idleDue && queue.isEmpty() && now - idleAtNanos >= 0) {
             journal.idle(committed);
             idleDue = false;
         }
         return parkNanos(now);
+    }
+
+    private void recreateDeleted() throws IOException {
+        List<String> recreated = journal.recreateDeleted();
+        if (!recreated.isEmpty()) {
+            LOG.warn(
+                    "Files were deleted from the data directory, and have been written again: {}."
+                            + " Exclude the data directory from cleanup jobs",
+                    String.join(", ", recreated));
+        }
     }
 
     private boolean isEarlyCheckDue(long now) {

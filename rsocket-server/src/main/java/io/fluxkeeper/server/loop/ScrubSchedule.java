@@ -17,8 +17,11 @@ import org.slf4j.LoggerFactory;
 public final class ScrubSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubSchedule.class);
 
-    /** After each step, the scrubber pauses for at least this multiple of the step's duration. */
+    /** After each step, the scrubber pauses for this multiple of the step's duration. */
     static final int PAUSE_PER_STEP_FACTOR = 100;
+
+    /** Limits that pause. A step also seems long if the whole process was paused during it. */
+    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
     private static final long FILE_CHECK_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -42,10 +45,7 @@ public final class ScrubSchedule {
     private long stepAtNanos;
     private long fileCheckAtNanos;
 
-    /**
-     * Whether the next pass should start early, because a file has vanished or a transfer has found damage since the
-     * last pass began.
-     */
+    /** Whether the next pass should start early, because a file has vanished since the last pass began. */
     private boolean passDue;
 
     public ScrubSchedule(StoreTasks store, BlobFiles values, Settings settings, PeerMeters meters) {
@@ -57,8 +57,6 @@ public final class ScrubSchedule {
         meters.counter("fluxkeeper.scrub.bytes", "Bytes that the scrubber has verified", bytes::sum);
         meters.counter("fluxkeeper.scrub.passes", "Complete passes of the scrubber", passes::sum);
         meters.gauge(
-                "fluxkeeper.store.damaged", "1 if the state file is damaged", () -> scrubber.isStateDamaged() ? 1 : 0);
-        meters.gauge(
                 "fluxkeeper.journal.damaged",
                 "Damaged journal segments that are not trimmed yet",
                 () -> values.segments().stream()
@@ -66,23 +64,20 @@ public final class ScrubSchedule {
                         .count());
     }
 
-    /** Whether the scrubber has found damage in the state file. Thread-safe. */
-    public boolean isStateDamaged() {
-        return scrubber.isStateDamaged();
+    public void start() {
+        fileCheckAtNanos = System.nanoTime() + FILE_CHECK_NANOS;
+        // The first pass can wait, because startup has just read all files.
+        stepAtNanos = System.nanoTime() + settings.interval().toNanos();
+        scheduleNextRun();
     }
 
-    public void start() {
-        if (!settings.interval().isZero()) {
-            fileCheckAtNanos = System.nanoTime() + FILE_CHECK_NANOS;
-            // The first pass can wait, because startup has just read all files.
-            stepAtNanos = System.nanoTime() + settings.interval().toNanos();
-            scheduleNextRun();
-        }
+    private boolean isEnabled() {
+        return !settings.interval().isZero();
     }
 
     private void scheduleNextRun() {
         long now = System.nanoTime();
-        long delay = Math.min(stepAtNanos - now, fileCheckAtNanos - now);
+        long delay = Math.min(isEnabled() ? stepAtNanos - now : Long.MAX_VALUE, fileCheckAtNanos - now);
         CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run)
                 .execute(() -> store.execute((inUse, files) -> runDueWork(inUse)));
     }
@@ -91,10 +86,12 @@ public final class ScrubSchedule {
         long now = System.nanoTime();
         if (now - fileCheckAtNanos >= 0) {
             fileCheckAtNanos = now + FILE_CHECK_NANOS;
-            passDue |= scrubber.findVanishedFiles();
-            passDue |= inUse.pollDamage();
+            passDue |= isEnabled() && scrubber.findVanishedFiles();
+            if (inUse.isDeleted()) {
+                inUse.reportDamage("it has been deleted; exclude the data directory from cleanup jobs");
+            }
         }
-        if (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass()) {
+        if (isEnabled() && (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass())) {
             passDue &= scrubber.isInPass();
             step(inUse);
         }
@@ -108,7 +105,8 @@ public final class ScrubSchedule {
         steps.record(end - start, TimeUnit.NANOSECONDS);
         bytes.add(read);
         long rest = Math.max(
-                PAUSE_PER_STEP_FACTOR * (end - start), TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
+                Math.min(PAUSE_PER_STEP_FACTOR * (end - start), PAUSE_NANOS_MAX),
+                TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
         if (!scrubber.isInPass()) {
             passes.increment();
             rest = Math.max(rest, settings.interval().toNanos());

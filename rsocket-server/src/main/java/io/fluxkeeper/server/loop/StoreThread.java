@@ -3,10 +3,14 @@ package io.fluxkeeper.server.loop;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateChange;
+import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
@@ -15,18 +19,20 @@ import io.fluxkeeper.core.store.StateTable;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies delivered changes to the state store in the background, commits them periodically as a checkpoint, and runs
- * all other tasks that need the store. A store failure ends this thread and stops the peer.
+ * all other tasks that need the store. The store repairs damage to its file; any other failure ends this thread and stops the peer.
  */
 public final class StoreThread implements StoreTasks, WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(StoreThread.class);
@@ -66,7 +72,11 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     private volatile boolean stopping;
 
-    private StateStore store;
+    private final RewriteInputs rewriteInputs;
+
+    /** Written only by this thread. */
+    private volatile SelfRepairingStore store;
+
     private boolean failed;
     /** Whether a checkpoint is needed, either to persist new changes or to reclaim space in the state file. */
     private boolean uncommitted;
@@ -89,7 +99,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
             Settings settings,
             PeerMeters meters,
             PeerFailure failure) {
-        this.store = store;
+        LongAdder rewrites = new LongAdder();
+        this.rewriteInputs =
+                new RewriteInputs(mailbox::internal, message -> LOG.warn("{}", message), rewrites::increment);
+        this.store = new SelfRepairingStore(store, files, rewriteInputs);
         this.files = files;
         this.mailbox = mailbox;
         this.settings = settings;
@@ -102,6 +115,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 "fluxkeeper.store.waiting.bytes",
                 "Bytes of the changes waiting to be applied to the store",
                 waitingBytes::get);
+        meters.gauge(
+                "fluxkeeper.store.damaged", "1 if the state file is damaged", () -> this.store.isDamaged() ? 1 : 0);
+        meters.counter("fluxkeeper.store.repaired", "Damaged state files that were written again", rewrites::sum);
         thread = new WorkerThread("fluxkeeper-store", this, failure);
     }
 
@@ -146,6 +162,21 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         execute((inUse, ignored) -> replaceWith(fileName, keepOld));
     }
 
+    /** Queues rows for a new state file. The store asks for one slice at a time, so they need no limit here. */
+    public void rewriteRows(StateSlice slice) {
+        execute((inUse, ignored) -> store.accept(slice));
+    }
+
+    /** See {@link SelfRepairingStore#missingBlocks}. */
+    public List<String> missingBlocks() {
+        return store.missingBlocks();
+    }
+
+    /** Queues change log blocks from another peer for a new state file. */
+    public void offerBlocks(StateChunk blocks) {
+        execute((inUse, ignored) -> store.offerBlocks(blocks));
+    }
+
     /** Reads the change log rows that the replica has requested. */
     public void readChanges(ReplicaEffect.ReadChanges request) {
         execute((inUse, ignored) -> mailbox.internal(
@@ -174,7 +205,12 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     private void replaceWith(String fileName, boolean keepOld) throws IOException {
-        String kept = StateSwitch.run(files, store, fileName, keepOld, opened -> store = opened);
+        String kept = StateSwitch.run(
+                files,
+                store,
+                fileName,
+                keepOld,
+                opened -> store = new SelfRepairingStore(opened, files, rewriteInputs));
         uncommitted = false;
         if (kept != null) {
             LOG.warn(
@@ -302,8 +338,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
             compactAtNanos = soon;
         }
         commitAtNanos = System.nanoTime() + intervalNanos();
-        mailbox.internal(
-                new ReplicaInput.Consensus(new Input.Checkpointed(store.meta().applied())));
+        if (!store.isRewriting()) {
+            mailbox.internal(new ReplicaInput.Consensus(
+                    new Input.Checkpointed(store.meta().applied())));
+        }
     }
 
     private long parkNanos() throws IOException {
@@ -316,7 +354,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     /**
-     * Runs one compaction step.
+     * Runs one step of repair or compaction.
      *
      * @return whether more steps remain
      */
@@ -325,7 +363,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         if (force) {
             compactAtNanos = System.nanoTime() + COMPACTION_INTERVAL.toNanos();
         }
-        return store.reclaimStep(force);
+        return store.repairStep() || store.reclaimStep(force);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.replica.host.ReplicaListener;
 import io.fluxkeeper.core.store.DamagedStateException;
+import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.PeerFailedException;
 import io.fluxkeeper.server.PeerStatus;
@@ -198,9 +199,7 @@ public final class RunningPeer implements ReplicaListener {
         BlobThread values = new BlobThread(opened.values(), inputs, meters, this::failed);
         values.start();
         closeLater(crash -> values.stop());
-        ScrubSchedule scrubber =
-                new ScrubSchedule(store, opened.values(), config.store().scrub(), meters);
-        scrubber.start();
+        new ScrubSchedule(store, opened.values(), config.store().scrub(), meters).start();
         replicaThread.start();
         closeLater(crash -> {
             loop.stop();
@@ -221,7 +220,7 @@ public final class RunningPeer implements ReplicaListener {
                 meters,
                 observers,
                 this::failed,
-                new Repairs(scrubber),
+                new Repairs(store),
                 this::failed);
         PeerComponents.Peers peers = parts.peers(host);
         closeLater(crash -> peers.close().toFuture());
@@ -336,6 +335,7 @@ public final class RunningPeer implements ReplicaListener {
         }
         Throwable unwrapped = cause instanceof UncheckedIOException wrapper ? wrapper.getCause() : cause;
         if (unwrapped instanceof DamagedStateException && parts.isReplicated()) {
+            // The state in memory is missing or damaged too, or the store would have repaired itself.
             LOG.error("peer {}: Restarting to repair the state file: {}", config.id(), unwrapped.getMessage());
             restart = restart == null ? new Restart(null) : restart;
             end(true);
@@ -587,10 +587,10 @@ public final class RunningPeer implements ReplicaListener {
 
     private final class Repairs implements RepairPolicy.Peer {
 
-        private final ScrubSchedule scrubber;
+        private final StoreThread store;
 
-        Repairs(ScrubSchedule scrubber) {
-            this.scrubber = scrubber;
+        Repairs(StoreThread store) {
+            this.store = store;
         }
 
         @Override
@@ -614,12 +614,17 @@ public final class RunningPeer implements ReplicaListener {
         }
 
         @Override
-        public boolean isStateDamaged() {
-            return scrubber.isStateDamaged();
+        public List<String> missingBlocks() {
+            return store.missingBlocks();
         }
 
         @Override
-        public void restart(@Nullable RepairResult repaired) {
+        public void offerBlocks(StateChunk blocks) {
+            store.offerBlocks(blocks);
+        }
+
+        @Override
+        public void restart(RepairResult repaired) {
             restart = new Restart(repaired);
             stop();
         }

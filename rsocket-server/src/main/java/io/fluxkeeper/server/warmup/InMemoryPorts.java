@@ -13,6 +13,7 @@ import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.replica.host.PeerPort;
 import io.fluxkeeper.core.replica.host.ReplicaListener;
 import io.fluxkeeper.core.replica.host.StoragePort;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.watch.EventBatch;
 import java.util.List;
@@ -81,6 +82,9 @@ record InMemoryPorts(Consumer<ReplicaEffect.SendFrame> frames, Consumer<Input> i
 
     @Override
     public void distrustState(Zxid zxid) {}
+
+    @Override
+    public void rewriteRows(StateSlice slice) {}
 
     @Override
     public void readChanges(ReplicaEffect.ReadChanges request) {}

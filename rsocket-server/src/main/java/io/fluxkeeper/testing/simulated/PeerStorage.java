@@ -13,6 +13,7 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
@@ -152,6 +153,11 @@ final class PeerStorage implements StoragePort {
     @Override
     public void entriesForgotten(Zxid upTo) {
         values.holds().logTrimmed(upTo);
+    }
+
+    @Override
+    public void rewriteRows(StateSlice slice) {
+        throw new IllegalStateException("unexpected rewrite of an in-memory state file");
     }
 
     @Override

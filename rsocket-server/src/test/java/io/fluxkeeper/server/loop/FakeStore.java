@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateReplacement;
 import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
@@ -102,6 +103,16 @@ public final class FakeStore implements StateStore, StateStores {
     @Override
     public StateReceiver receive() {
         throw new AssertionError("nobody transfers here");
+    }
+
+    @Override
+    public StateReplacement replace(String fileName) {
+        throw new AssertionError("nothing is damaged here");
+    }
+
+    @Override
+    public StateSalvage salvage(String fileName) {
+        throw new AssertionError("nothing is damaged here");
     }
 
     @Override

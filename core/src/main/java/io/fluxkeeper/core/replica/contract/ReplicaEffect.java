@@ -10,6 +10,7 @@ import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.state.LocalState;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.EventBatch;
@@ -62,6 +63,8 @@ public sealed interface ReplicaEffect {
         void onAppliedUpTo(AppliedUpTo effect);
 
         void onFlushRows(FlushRows effect);
+
+        void onRewriteRows(RewriteRows effect);
 
         void onStateTransfer(StateTransfer effect);
 
@@ -414,6 +417,14 @@ public sealed interface ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onReadyToStop(this);
+        }
+    }
+
+    /** Passes rows to a store that is writing a new state file, in order with {@link FlushRows}. */
+    record RewriteRows(StateSlice slice) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onRewriteRows(this);
         }
     }
 }

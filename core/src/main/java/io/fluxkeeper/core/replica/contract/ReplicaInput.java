@@ -7,6 +7,7 @@ import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.repair.RewriteProgress;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.value.BlobCondition;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event that the host (the server or the simulator) passes to a replica. Connection, subscription and link numbers
@@ -56,6 +58,8 @@ public sealed interface ReplicaInput {
         void onChangesRead(ChangesRead input);
 
         void onStoredAhead(StoredAhead input);
+
+        void onStoreRewriting(StoreRewriting input);
 
         void onBlobsRead(BlobsRead input);
 
@@ -348,6 +352,18 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onShutDown(this);
+        }
+    }
+
+    /**
+     * The store is writing a new state file.
+     *
+     * @param progress null once it has finished or given up
+     */
+    record StoreRewriting(@Nullable RewriteProgress progress) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onStoreRewriting(this);
         }
     }
 }

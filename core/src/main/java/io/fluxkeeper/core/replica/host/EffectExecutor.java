@@ -121,6 +121,11 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
+        public void onRewriteRows(ReplicaEffect.RewriteRows effect) {
+            storage.rewriteRows(effect.slice());
+        }
+
+        @Override
         public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
             peers.stateTransfer(effect);
         }

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.replica.host;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
 
 /** The replica's output to its disk. Called on the replica thread; must not block. */
@@ -22,6 +23,9 @@ public interface StoragePort {
 
     /** Stages changed rows for the next checkpoint. */
     void applyDelta(StateDelta delta);
+
+    /** Passes on the rows that the store has asked for, in order with the deltas. */
+    void rewriteRows(StateSlice slice);
 
     void readChanges(ReplicaEffect.ReadChanges request);
 

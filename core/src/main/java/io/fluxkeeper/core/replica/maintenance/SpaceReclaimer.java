@@ -49,14 +49,17 @@ public final class SpaceReclaimer implements ReplicaProcessor {
         if (deleted && context.state.semanticsVersion() >= SemanticsVersion.CHANGE_LOG_TRUNCATION) {
             pending = TRUNCATIONS;
         }
-        if (pending > 0 && context.tick >= dueTick && truncate()) {
+        if (pending > 0 && context.tick >= dueTick && truncateChangeLog()) {
             pending--;
             dueTick = context.tick + context.ticksOf(INTERVAL_MILLIS);
         }
     }
 
-    private boolean truncate() {
-        if (!sequencer.isOpen(context.state) || !context.broadcast.hasDiskReserve()) {
+    /** Proposes to drop all but the newest changes. Returns false if this peer cannot propose that now. */
+    public boolean truncateChangeLog() {
+        if (context.state.semanticsVersion() < SemanticsVersion.CHANGE_LOG_TRUNCATION
+                || !sequencer.isOpen(context.state)
+                || !context.broadcast.hasDiskReserve()) {
             return false;
         }
         EncodedTransaction encoded = EncodedTransaction.of(context.ownOrigin(), new Transaction.TruncateChangeLog());

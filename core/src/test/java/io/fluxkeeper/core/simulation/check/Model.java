@@ -89,6 +89,7 @@ public final class Model {
 
     private int ephemeralsMax = 10_000;
     private int containersDeleted;
+    private int truncations;
     private int expired;
     private boolean enforced;
     private Zxid last = Zxid.ZERO;
@@ -129,6 +130,10 @@ public final class Model {
     /** The number of containers that the ensemble itself has deleted. */
     public int containersDeleted() {
         return containersDeleted;
+    }
+
+    public int truncations() {
+        return truncations;
     }
 
     /** The number of TTL znodes that have expired. */
@@ -245,6 +250,7 @@ public final class Model {
             return new Executed(entry, transaction, null, took, null, false, false, takeEvents(zxid));
         }
         if (body instanceof Transaction.TruncateChangeLog) {
+            truncations++;
             return new Executed(entry, transaction, null, true, null, false, false, List.of());
         }
         if (body instanceof Transaction.When choice) {

@@ -45,8 +45,41 @@ final class RepairMutants {
             .map(Mutant::whereAMajorityIsDamaged)
             .toList();
 
-    static final List<Mutant> ALL =
-            Stream.concat(OF_EXACT_REPAIR.stream(), Stream.of(NO_SALVAGE)).toList();
+    private static final String IN_PLACE = "running peers repair";
+
+    private static final List<Mutant> OF_REWRITES = List.of(
+            Mutant.of(
+                            "rewrite: rows are read before the dirty ones are flushed",
+                            IN_PLACE,
+                            "replica/RewriteProcessor",
+                            "checkpointer.flushAll(effects.get());",
+                            "")
+                    .whereRunningPeersAreDamaged(false),
+            Mutant.of(
+                            "rewrite: the file is finished with blocks ahead of its checkpoint",
+                            IN_PLACE,
+                            "repair/StateRewrite",
+                            "hasBlocksAhead = delta.ahead() != null;",
+                            "")
+                    .whereRunningPeersAreDamaged(true),
+            Mutant.of(
+                            "rewrite: no peer is asked for lost blocks",
+                            IN_PLACE,
+                            "repair/BlockFetch",
+                            "fetched.accept(blocks);",
+                            "")
+                    .whereRunningPeersAreDamaged(false),
+            Mutant.of(
+                            "rewrite: a block without any copy is awaited for ever",
+                            IN_PLACE,
+                            "replica/RewriteProcessor",
+                            "missingBlocks > 0 &&",
+                            "false &&")
+                    .whereRunningPeersAreDamaged(false));
+
+    static final List<Mutant> ALL = Stream.of(OF_EXACT_REPAIR, List.of(NO_SALVAGE), OF_REWRITES)
+            .flatMap(List::stream)
+            .toList();
 
     static final List<Mutant> OF_PAXOS = List.of(
             Mutant.of("repair: undecided votes are forgotten", KEPT, "repair/LogRebuild", "records.add(vote);", "")

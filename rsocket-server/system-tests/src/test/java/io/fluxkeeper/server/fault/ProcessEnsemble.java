@@ -85,6 +85,10 @@ final class ProcessEnsemble implements AutoCloseable {
     }
 
     /** Creates an ensemble with a proxy on every link between peers. */
+    static ProcessEnsemble ofSize(int size, Path directory, String... more) {
+        return new ProcessEnsemble(size, false, CONSENSUS, directory, more).started(peer -> {});
+    }
+
     static ProcessEnsemble behindProxies(Path directory, String... more) {
         return new ProcessEnsemble(true, CONSENSUS, directory, more).started(peer -> {});
     }

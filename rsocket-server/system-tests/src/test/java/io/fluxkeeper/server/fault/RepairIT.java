@@ -38,6 +38,8 @@ class RepairIT {
     /** Small znodes, which are stored inline in the state's rows. */
     private static final int ROWS = 400;
 
+    private static final String REPLACED = "Replaced the damaged state file";
+
     @TempDir
     private Path directory;
 
@@ -158,16 +160,63 @@ class RepairIT {
     void runningPeersRepairTheStateFilesThatTheirScrubbersFindDamaged(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "scrub.interval: 200ms")) {
             awaitTrimmedJournals(ensemble);
+            ServerProcess leader = ensemble.awaitLeader();
             ensemble.peers.forEach(ServerProcess::pause);
             for (ServerProcess peer : ensemble.peers) {
-                damageRow(100 * peer.id, "state-", peer);
+                damageRow(100, "state-", peer);
             }
             ensemble.peers.forEach(ServerProcess::goOn);
 
-            for (ServerProcess peer : ensemble.peers) {
-                await().untilAsserted(() -> assertThat(peer.output()).contains("Restarting to"));
+            FluxkeeperClient client = connect(leader.clientAddress);
+            await().until(() -> {
+                client.raw().set("/", null).block(PATIENCE);
+                return ensemble.peers.stream().allMatch(peer -> peer.output().contains(REPLACED));
+            });
+            client.close().block(PATIENCE);
+
+            assertFilesAreIntactWithoutARestart(ensemble);
+        }
+    }
+
+    /** The collection of unused blobs reads the whole state file. It meets the damage, since no scrubber runs. */
+    @Test
+    void aSolePeerWithBlobsReplacesItsDamagedStateFile() throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("peer.yaml"), "store.commitInterval: 100ms\nscrub.interval: 0s");
+        try (ProcessEnsemble sole = ProcessEnsemble.ofSize(1, directory, "--config", file.toString())) {
+            sole.awaitServing();
+            ServerProcess peer = sole.peer(1);
+            FluxkeeperClient client = connect(peer.clientAddress);
+            for (int i = 0; i < ROWS; i++) {
+                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
             }
-            assertHealed(ensemble);
+            client.close().block(PATIENCE);
+            peer.terminate();
+            peer.start(); // so that no page is cached
+            sole.awaitServing();
+            damageRow(100, "state-", peer);
+
+            FluxkeeperClient writer = connect(peer.clientAddress);
+            await().pollInterval(Duration.ofMillis(1)).until(() -> {
+                writer.raw().set("/", value(0)).block(PATIENCE);
+                return peer.output().contains(REPLACED);
+            });
+            writer.close().block(PATIENCE);
+
+            assertFilesAreIntactWithoutARestart(sole);
+        }
+    }
+
+    /** Kills all peers at once, so that each depends on its own files. */
+    private static void assertFilesAreIntactWithoutARestart(ProcessEnsemble ensemble) {
+        assertThat(ensemble.peers).noneMatch(peer -> peer.output().contains("Restarting"));
+        ensemble.peers.forEach(ServerProcess::pause);
+        ensemble.peers.forEach(ServerProcess::kill);
+        ensemble.peers.forEach(ServerProcess::start);
+        ensemble.awaitServing();
+        for (ServerProcess peer : ensemble.peers) {
+            assertHasRowsFrom(0, peer);
+            assertThat(peer.outputSinceStart()).doesNotContain("damaged", "missing", "without a vote");
         }
     }
 
@@ -181,10 +230,9 @@ class RepairIT {
             }
 
             for (ServerProcess peer : ensemble.peers) {
-                await().until(() -> !filesOf(peer, "state-").isEmpty());
+                await().untilAsserted(() -> assertThat(peer.output()).contains(REPLACED, "have been written again"));
             }
-            assertHealed(ensemble);
-            assertThat(ensemble.peers).noneMatch(peer -> peer.output().contains("without a vote"));
+            assertFilesAreIntactWithoutARestart(ensemble);
         }
     }
 

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateReplacement;
 import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
@@ -132,6 +133,16 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
         }
         openReceivers.incrementAndGet();
         return new Receiver("received-" + files.size());
+    }
+
+    @Override
+    public StateReplacement replace(String fileName) {
+        throw new AssertionError("nothing is damaged here");
+    }
+
+    @Override
+    public StateSalvage salvage(String fileName) {
+        throw new AssertionError("nothing is damaged here");
     }
 
     @Override

@@ -1,0 +1,99 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.repair.RewriteProgress;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
+import io.fluxkeeper.core.state.StateSlice;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Supplies the state in memory to a store that is replacing its damaged file. */
+final class RewriteProcessor implements ReplicaProcessor {
+    /** How long a leader waits for another peer's copy of a change log block before it shortens the log. */
+    private static final int FETCH_WAIT_MILLIS = 10_000;
+
+    private final ReplicaContext context;
+    private final Checkpointer checkpointer;
+    private final SpaceReclaimer reclaimer;
+    private final Supplier<List<ReplicaEffect>> effects;
+
+    private boolean running;
+    private StateSlice.@Nullable Position wanted;
+    private int missingBlocks;
+    private long truncateAtTick;
+    private @Nullable Runnable afterRewrite;
+
+    /** @param effects returns the effects of the current batch */
+    RewriteProcessor(
+            ReplicaContext context,
+            Checkpointer checkpointer,
+            SpaceReclaimer reclaimer,
+            Supplier<List<ReplicaEffect>> effects) {
+        this.context = context;
+        this.checkpointer = checkpointer;
+        this.reclaimer = reclaimer;
+        this.effects = effects;
+    }
+
+    void onProgress(RewriteProgress progress) {
+        running = true;
+        wanted = progress.wanted() == null ? wanted : progress.wanted();
+        if (progress.missingBlocks() != missingBlocks) {
+            missingBlocks = progress.missingBlocks();
+            boolean alone = context.config.ensemble().others().isEmpty();
+            truncateAtTick = context.tick + (alone ? 1 : context.ticksOf(FETCH_WAIT_MILLIS));
+        }
+        if (!context.loadingSnapshot) {
+            sendWantedRows();
+            // Free memory as after a checkpoint, but keep the journal.
+            context.state.committed(progress.stored(), context.config.bounds().changeLogMemoryBytes());
+            context.broadcast.handle(new Input.Checkpointed(progress.stored()), context.effects);
+        }
+    }
+
+    void onEnded() {
+        running = false;
+        wanted = null;
+        missingBlocks = 0;
+        Runnable waiting = afterRewrite;
+        afterRewrite = null;
+        if (waiting != null) {
+            waiting.run();
+        }
+    }
+
+    /** Runs the task once no rewrite is running. A later task replaces one that still waits. */
+    void afterRewrite(Runnable task) {
+        if (running) {
+            afterRewrite = task;
+        } else {
+            task.run();
+        }
+    }
+
+    private void sendWantedRows() {
+        StateSlice.Position from = wanted;
+        if (from != null) {
+            wanted = null;
+            checkpointer.flushAll(effects.get());
+            effects.get()
+                    .add(new ReplicaEffect.RewriteRows(
+                            context.state.slice(from, context.config.bounds().sliceMax())));
+        }
+    }
+
+    @Override
+    public void tick() {
+        if (!running || context.loadingSnapshot) {
+            return;
+        }
+        sendWantedRows();
+        if (missingBlocks > 0 && context.tick >= truncateAtTick && reclaimer.truncateChangeLog()) {
+            truncateAtTick = context.tick + context.ticksOf(FETCH_WAIT_MILLIS);
+        }
+    }
+}
