@@ -223,20 +223,23 @@ public final class JobSupervisor {
             stopCode = STOP_SIGNALS.get(signal);
             terminated |= signal.equals("TERM");
             killAt = typed ? killAt : Math.min(killAt, elapsed() + rules.grace.toNanos());
-            pass(signal, job::scan);
+            Job.signal(signal, lacking(typed || groupHas(signal), job.scan()));
         } else if (!signal.equals(WAKE_UP)) {
-            pass(signal, () -> job.main().isAlive() ? List.of(job.main().toHandle()) : job.scan());
+            Job.signal(
+                    signal,
+                    lacking(
+                            groupHas(signal),
+                            job.main().isAlive() ? List.of(job.main().toHandle()) : job.scan()));
         }
     }
 
-    /** Sends the signal to those of the processes that have not just received it with this process group. */
-    private void pass(String signal, Supplier<List<ProcessHandle>> processes) {
-        boolean groupHasIt = witness != null && witness.hasReceived(signal);
-        Job.signal(
-                signal,
-                processes.get().stream()
-                        .filter(process -> !groupHasIt || ProcFiles.isInOtherGroup(process))
-                        .toList());
+    private boolean groupHas(String signal) {
+        return witness != null && witness.hasReceived(signal);
+    }
+
+    /** Returns the processes that still need a signal, which this process group may have received as a whole. */
+    private static List<ProcessHandle> lacking(boolean groupHasIt, List<ProcessHandle> processes) {
+        return groupHasIt ? processes.stream().filter(ProcFiles::isInOtherGroup).toList() : processes;
     }
 
     /** Sends SIGTERM at most once, so that the processes with which the job cleans up can finish. */
@@ -244,7 +247,7 @@ public final class JobSupervisor {
         killAt = Math.min(killAt, elapsed() + grace.toNanos());
         if (!terminated) {
             terminated = true;
-            pass("TERM", job::scan);
+            Job.signal("TERM", lacking(groupHas("TERM"), job.scan()));
         }
     }
 
