@@ -27,8 +27,10 @@ import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
@@ -441,9 +443,13 @@ class BlobsOnDiskTest {
     private List<String> scrub() throws IOException {
         List<String> findings = new ArrayList<>();
         Scrubber scrubber = new Scrubber(peer.recovered.values(), findings::add);
+        SelfRepairingStore store = new SelfRepairingStore(
+                peer.recovered.store(),
+                peer.recovered.stores(),
+                new RewriteInputs(input -> {}, findings::add, () -> {}));
         scrubber.findVanishedFiles();
         do {
-            scrubber.step(peer.recovered.store());
+            scrubber.step(store);
         } while (scrubber.isInPass());
         return findings;
     }
