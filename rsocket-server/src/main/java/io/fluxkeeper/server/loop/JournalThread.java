@@ -216,7 +216,8 @@ public final class JournalThread implements WorkerThread.Work {
         if (!recreated.isEmpty()) {
             LOG.warn(
                     "Files were deleted from the data directory, and have been written again: {}."
-                            + " Exclude the data directory from cleanup jobs",
+                            + " If the journal was deleted too, keep this peer running until the next write has"
+                            + " created a new one. Exclude the data directory from cleanup jobs",
                     String.join(", ", recreated));
         }
     }
