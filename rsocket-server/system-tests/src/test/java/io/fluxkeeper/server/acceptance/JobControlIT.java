@@ -3,6 +3,7 @@ package io.fluxkeeper.server.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.core.process.ChildProcess;
@@ -24,12 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** No process of a job may run once the next client has the lock. */
 @Tag("slow")
 class JobControlIT extends ShellScripts {
-    /** The worker runs until the test lets it finish, or its directory is gone. */
+    /** The worker runs until the test lets it finish. It also ends when its directory is deleted, and writes nothing then. */
     @BeforeEach
     void writeWorker() throws IOException {
         write(
                 "worker",
-                "echo $$ > pid; while [ -e worker ] && [ ! -e finish ]; do sleep 0.05; done; echo finished > result");
+                "echo $$ > pid; until [ -e finish ]; do [ -e worker ] || exit 0; sleep 0.05; done; echo finished > result");
     }
 
     private void awaitWorker() {
@@ -161,6 +162,10 @@ class JobControlIT extends ShellScripts {
         Result daemon = script("fluxkeeper lock /l -- sh -c 'setsid sh worker > /dev/null 2>&1 &'");
         assertThat(daemon.code()).isZero();
         assertThat(daemon.output()).contains("a daemon continues without the lock");
+        awaitWorker();
+        assertThat(workerRuns()).isTrue();
+
+        Files.delete(directory.resolve("pid"));
         assertThat(script("fluxkeeper lock --leave-background /l -- sh -c 'sh worker &'")
                         .code())
                 .isZero();
