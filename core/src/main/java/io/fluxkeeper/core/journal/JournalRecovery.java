@@ -8,14 +8,18 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.journal.RecoveryTable.Finding;
+import io.fluxkeeper.core.journal.RecoveryTable.Plan;
+import io.fluxkeeper.core.journal.RecoveryTable.Situation;
+import io.fluxkeeper.core.journal.RecoveryTable.Start;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Crash recovery: evaluates the journal at startup. A torn tail is dropped silently, while damage to acknowledged
- * batches demotes the peer to a learner. This class only reads; {@link FileJournal#start} persists the outcome.
+ * Crash recovery: evaluates the journal at startup. A torn tail is dropped silently, while {@link RecoveryTable}
+ * decides about damage to acknowledged batches. This class only reads; {@link FileJournal#start} persists the outcome.
  */
 public final class JournalRecovery {
     private static final String BOTH_KEYS =
@@ -37,6 +41,7 @@ public final class JournalRecovery {
     private int format;
     private boolean reset;
     private boolean voteLost;
+    private boolean repairable = true;
     private @Nullable String damageFound;
     private String note = "";
 
@@ -129,9 +134,7 @@ public final class JournalRecovery {
             Checkpoints checkpoints)
             throws IOException {
         JournalRecovery recovery = new JournalRecovery(files, self, alone, acceptLoss, formatMax);
-        if (!acceptLoss) {
-            recovery.refuseMissingPart();
-        }
+        recovery.checkForMissingFiles();
         recovery.refuseMixedEnsembles();
         recovery.applySyncMarkerCommitPosition();
         recovery.decideUpTo(recovery.state.committed());
@@ -141,8 +144,8 @@ public final class JournalRecovery {
             if (!recovery.restartAtCheckpoint(damage, checkpoints)) {
                 recovery.handleDamage(damage);
             }
-        } else if (acceptLoss && recovery.membership() == Membership.LEARNER) {
-            recovery.loseVote("This peer was already demoted to a learner before this restart");
+        } else if (recovery.membership() == Membership.LEARNER) {
+            recovery.found(Finding.VOTE_ALREADY_LOST, "This peer was already demoted to a learner before this restart");
         }
         return recovery;
     }
@@ -158,11 +161,6 @@ public final class JournalRecovery {
     /** Whether this startup demoted the peer from voter to learner. */
     public boolean hasJustLostVote() {
         return voteLost;
-    }
-
-    /** Whether there is no other peer to recover data from. */
-    public boolean isAlone() {
-        return alone;
     }
 
     /** Whether the directory had neither a journal nor a sync marker. */
@@ -361,60 +359,86 @@ public final class JournalRecovery {
         state = state.withEpochsAtLeast(epoch, epoch);
     }
 
-    /**
-     * Demotes the peer to a learner until it has caught up, because it has lost acknowledged data.
-     *
-     * @param reason the reason for the operator, without a final period
-     * @throws DataDirectoryException if there is no other peer to recover from
-     */
-    public void loseVote(String reason) throws DataDirectoryException {
-        if (state.membership() == Membership.NONE) {
-            note(reason + ".");
-        } else if (acceptLoss && alone) {
-            state = state.with(Membership.FOUNDED, state.ensembleId());
-            note(
-                    reason
-                            + ": continuing with the remaining data because of --accept-loss; acknowledged writes may be lost.");
-        } else if (alone) {
-            throw new DataDirectoryException(reason + " (data directory " + files.location()
-                    + "): restore a backup, or start once with --accept-loss to continue with the remaining data.");
-        } else {
-            voteLost |= state.membership() != Membership.LEARNER
-                    || slots.stream().limit(1).anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
-            state = state.with(Membership.LEARNER, state.ensembleId());
-            note(reason
-                    + (acceptLoss
-                            ? ": because of --accept-loss, the peer with the newest data becomes the only voter"
-                                    + " unless a leader is found."
-                            : ": this peer does not vote until it has recovered its data from the others."));
-        }
+    /** The circumstances in which the next finding is decided. */
+    public Situation situation() {
+        return new Situation(state.membership(), alone, acceptLoss, damageFound != null, base().equals(Zxid.ZERO));
+    }
+
+    /** Whether copying rows and log entries from other peers can still restore this peer's data. */
+    public boolean isRepairable() {
+        return repairable;
     }
 
     /**
-     * Refuses to start a voter whose state file is missing, unless {@code --accept-loss} is set.
+     * Looks the finding up in the {@link RecoveryTable}, and carries out what the plan says about the vote.
      *
+     * @param reason the finding in words for the operator, without a final period
+     * @return the state to start from, which the caller must choose
      * @throws DataDirectoryException if the peer must not start
      */
-    public void refuseMissingStateFile() throws DataDirectoryException {
-        if (state.membership() == Membership.FOUNDED && !acceptLoss) {
-            throw missing(state.stateFile(), "");
-        }
+    public Start found(Finding finding, String reason) throws DataDirectoryException {
+        return found(
+                finding,
+                reason,
+                reason + " (data directory " + files.location()
+                        + "): restore a backup, or start once with --accept-loss to continue with the remaining data, of which there may be none.");
     }
 
-    private void refuseMissingPart() throws IOException {
+    /** Like {@link #found(Finding, String)}, with its own message for a refusal. */
+    public Start found(Finding finding, String reason, String refusal) throws DataDirectoryException {
+        Plan plan = RecoveryTable.decide(finding, situation());
+        repairable &= plan.repairable();
+        switch (plan.vote()) {
+            case UNAFFECTED -> {}
+            case NEVER_HAD -> note(reason + ".");
+            case GIVEN_UP -> giveUpVote(reason);
+            case KEPT_DESPITE_LOSS -> {
+                state = state.with(Membership.FOUNDED, state.ensembleId());
+                note(
+                        reason
+                                + ": continuing with the remaining data because of --accept-loss; acknowledged writes may be lost.");
+            }
+            case REFUSE -> throw new DataDirectoryException(refusal);
+        }
+        return plan.start();
+    }
+
+    private void giveUpVote(String reason) {
+        voteLost |= state.membership() != Membership.LEARNER
+                || slots.stream().limit(1).anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
+        state = state.with(Membership.LEARNER, state.ensembleId());
+        note(reason
+                + (acceptLoss
+                        ? ": because of --accept-loss, the peer with the newest data becomes the only voter"
+                                + " unless a leader is found."
+                        : ": this peer does not vote until it has recovered its data from the others."));
+    }
+
+    /** Like {@link #found(Finding, String)}, for a state file that does not exist. */
+    public Start foundStateFileMissing(String reason) throws DataDirectoryException {
+        return state.membership() == Membership.FOUNDED
+                ? found(Finding.STATE_MISSING, reason, missing(state.stateFile(), ""))
+                : found(Finding.STATE_MISSING, reason);
+    }
+
+    private void checkForMissingFiles() throws IOException {
         boolean foundedBySlot = slots.stream().anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
         if (contents.isEmpty() && foundedBySlot) {
-            throw missing(
+            foundMissing(
                     "the journal (" + Segment.PREFIX + "*)",
                     hasSeparateJournalDirectory()
                             ? "check that journal.directory is correct and its disk is mounted"
                             : "if the journal is stored elsewhere, set journal.directory");
         }
         if (contents.state().membership() == Membership.FOUNDED && !SyncMarker.exists(files)) {
-            throw missing(
+            foundMissing(
                     SyncMarker.NAME,
                     hasSeparateJournalDirectory() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
         }
+    }
+
+    private void foundMissing(String part, String firstAdvice) throws DataDirectoryException {
+        found(Finding.JOURNAL_FILE_MISSING, part + " is missing", missing(part, firstAdvice));
     }
 
     private void refuseMixedEnsembles() throws IOException {
@@ -435,17 +459,17 @@ public final class JournalRecovery {
     }
 
     /**
-     * Builds the error for a data directory that lacks a required file.
+     * Builds the refusal of a data directory that lacks a required file.
      *
      * @param firstAdvice advice to try before any step that discards data; may be empty
      */
-    private DataDirectoryException missing(String part, String firstAdvice) {
+    private String missing(String part, String firstAdvice) {
         String directories = hasSeparateJournalDirectory() ? "both directories" : "the directory";
-        return new DataDirectoryException("The data directory " + files.location() + " lacks "
+        return "The data directory " + files.location() + " lacks "
                 + part
                 + (firstAdvice.isEmpty() ? ": restore it," : ": " + firstAdvice + ". If it is really lost, restore it,")
                 + (alone ? "" : " or empty " + directories + " to rejoin as a learner,")
-                + " or start once with --accept-loss.");
+                + " or start once with --accept-loss.";
     }
 
     /**
@@ -517,6 +541,7 @@ public final class JournalRecovery {
                 || known.last().equals(highest) && !(known.chainKnown() && known.chain() == checkpoint.chain())) {
             return false;
         }
+        found(Finding.JOURNAL_DAMAGED_BEHIND_CHECKPOINT, damage);
         state = known.withCommitted(highest);
         restartAt(checkpoint.file(), highest, checkpoint.chain());
         note(damage
@@ -533,7 +558,7 @@ public final class JournalRecovery {
                 state = state.with(known.membership(), known.ensembleId());
             }
         }
-        loseVote(damage);
+        found(Finding.JOURNAL_DAMAGED, damage);
     }
 
     /** Appends a sentence to the message for the operator. */

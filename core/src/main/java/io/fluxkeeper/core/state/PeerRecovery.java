@@ -20,6 +20,9 @@ import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.journal.RecoveryTable;
+import io.fluxkeeper.core.journal.RecoveryTable.Finding;
+import io.fluxkeeper.core.journal.RecoveryTable.OtherStates;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
@@ -148,7 +151,7 @@ public final class PeerRecovery {
         this.stores = stores;
         this.journal = journal;
         this.acceptLoss = acceptLoss;
-        this.selection = new StateSelection(files, stores, journal, values, acceptLoss, options);
+        this.selection = new StateSelection(files, stores, journal, values, options);
     }
 
     /**
@@ -196,8 +199,10 @@ public final class PeerRecovery {
             return membership;
         }
         JointConfig members = membership.members();
-        if (members != null && !acceptLoss && !canReachQuorum(members, configured, membership.hasMemberList())) {
-            throw new DataDirectoryException(
+        if (members != null && !canReachQuorum(members, configured, membership.hasMemberList())) {
+            journal.found(
+                    Finding.QUORUM_NOT_CONFIGURED,
+                    "The configured peers cannot form a majority",
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
                             + members.describe() + ", but this peer is configured with " + describe(configured)
                             + ", which cannot form a majority. Keep the directory and list all members in --ensemble."
@@ -244,8 +249,7 @@ public final class PeerRecovery {
         try {
             return EnsembleFile.read(files);
         } catch (EnsembleFile.Damaged damaged) {
-            selection.ruleOutRepair();
-            journal.loseVote(String.valueOf(damaged.getMessage()));
+            journal.found(Finding.MEMBERSHIP_FILE_DAMAGED, String.valueOf(damaged.getMessage()));
             return PersistedMembership.NONE;
         }
     }
@@ -272,7 +276,8 @@ public final class PeerRecovery {
         journal.raiseFormat(state.semanticsVersion());
         FileJournal written = FileJournal.start(files, options.journal(), journal, values);
         try {
-            if (acceptLoss) {
+            OtherStates others = RecoveryTable.otherStates(journal.situation());
+            if (others == OtherStates.KEEP_ALL) {
                 stores.keepAllBut(opened.fileName());
             } else {
                 stores.keepDamaged(selection.abandonedFile(opened));
@@ -281,7 +286,7 @@ public final class PeerRecovery {
             DistrustedState.clear(files);
             Zxid committed = Zxid.max(journal.committed(), opened.meta().applied());
             Zxid applied = replay(opened, committed);
-            if (!acceptLoss && journal.membership() == Membership.FOUNDED) {
+            if (others == OtherStates.DELETE) {
                 deleteDamagedStates(opened, selection.replacesJournalStateFile(opened));
             }
             RecoveredLog log = new RecoveredLog(

@@ -12,6 +12,9 @@ import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DistrustedState;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.core.journal.RecoveryTable;
+import io.fluxkeeper.core.journal.RecoveryTable.Finding;
+import io.fluxkeeper.core.journal.RecoveryTable.Start;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateDelta;
@@ -24,11 +27,13 @@ import io.fluxkeeper.core.valuestore.BlobRefCollector;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Step 5 of startup in {@code core/docs/internals/storage.md}: chooses and loads the state file. On damage or a
- * mismatch with the journal, decides what history remains and whether the peer loses its vote.
+ * Step 5 of startup in {@code core/docs/internals/storage.md}: chooses and loads the state file. Reports damage or a
+ * mismatch with the journal as a finding, and starts from the state that {@link RecoveryTable} chooses.
  */
 final class StateSelection {
 
@@ -40,7 +45,6 @@ final class StateSelection {
     private final EnsembleSettings initialSettings;
     private final Algorithm consensus;
     private final int supportedVersion;
-    private final boolean acceptLoss;
     /** The name of the current state file, as recorded in the journal before this startup. */
     private final String listed;
 
@@ -48,8 +52,6 @@ final class StateSelection {
     private StateMachine state;
     /** The blob references in the most recently loaded rows. */
     private BlobRefCollector blobRefs = new BlobRefCollector();
-    /** Whether the local data can still be repaired by copying rows and log entries from other peers. */
-    private boolean repairable = true;
     /** Whether this startup has discarded the peer's data and continued with an empty state. */
     private boolean emptied;
 
@@ -58,7 +60,6 @@ final class StateSelection {
             StateDirectory stores,
             JournalRecovery journal,
             BlobFiles values,
-            boolean acceptLoss,
             PeerRecovery.Options options) {
         this.files = files;
         this.stores = stores;
@@ -68,7 +69,6 @@ final class StateSelection {
         this.initialSettings = options.founding();
         this.consensus = options.consensus();
         this.supportedVersion = options.supportedVersion();
-        this.acceptLoss = acceptLoss;
         this.listed = journal.stateFile();
         this.state = emptyStateMachine();
     }
@@ -90,11 +90,6 @@ final class StateSelection {
         return !selected.fileName().equals(listed);
     }
 
-    /** Records that repairing the state and the journal would not be enough to restore this peer's vote. */
-    void ruleOutRepair() {
-        repairable = false;
-    }
-
     /**
      * Opens the state file that the journal names, if that file is intact and consistent with the journal. Otherwise
      * rebuilds or resets the state.
@@ -105,23 +100,25 @@ final class StateSelection {
             return stores.open(journal.stateFile());
         }
         if (DistrustedState.isMarked(files)) {
-            repairable = false;
-            return resetHistory("The state was found to differ from the quorum's");
+            return startAfter(Finding.STATE_DISTRUSTED, "The state was found to differ from the quorum's");
         }
         String file = journal.stateFile();
         if (file.isEmpty()) {
-            return resetHistory("The beginning of the journal is lost, so the current state file is unknown", true);
+            return startAfter(
+                    Finding.STATE_UNNAMED,
+                    "The beginning of the journal is lost, so the current state file is unknown");
         }
         if (!stores.exists(file)) {
-            journal.refuseMissingStateFile();
-            return rebuild("The state file " + file + " is missing");
+            String reason = "The state file " + file + " is missing";
+            return startFrom(journal.foundStateFileMissing(reason), reason);
         }
         try {
             StateStore opened = stores.open(file);
             store = opened;
             return load(opened);
         } catch (DamagedStateException damaged) {
-            return rebuild("The state file " + file + " is damaged (" + damaged.getMessage() + ")");
+            return startAfter(
+                    Finding.STATE_DAMAGED, "The state file " + file + " is damaged (" + damaged.getMessage() + ")");
         }
     }
 
@@ -131,14 +128,14 @@ final class StateSelection {
      */
     private StateStore salvageIfEmpty(StateStore chosen) throws IOException {
         store = chosen;
-        if (!acceptLoss || !repairable || !journal.last().equals(Zxid.ZERO)) {
+        if (!journal.isRepairable() || !journal.last().equals(Zxid.ZERO)) {
             return chosen;
         }
-        DamagedHistory saved = journal.isAlone()
+        DamagedHistory saved = RecoveryTable.salvagesRows(journal.situation())
                 ? DamagedHistory.salvage(files, stores, emptied ? abandonedFile(chosen) : "", self)
                 : null;
         if (saved == null) {
-            if (emptied) {
+            if (emptied && keepsAllStates()) {
                 journal.note("No state file is intact: starting with an empty tree. The old files are kept as kept-*.");
             }
             return chosen;
@@ -167,23 +164,23 @@ final class StateSelection {
         state = read(opened);
         checkValues();
         if (meta.applied().isAfter(journal.last()) && !journal.decide(meta.applied(), meta.chain())) {
-            repairable &= journal.damageFound() != null;
-            journal.loseVote("The journal ends at zxid " + journal.last() + ", but the state file is newer, at zxid "
-                    + meta.applied());
-            restartLogAt(opened.fileName(), meta);
-            return opened;
+            return startAfter(
+                    Finding.STATE_AHEAD,
+                    "The journal ends at zxid " + journal.last() + ", but the state file is newer, at zxid "
+                            + meta.applied());
         }
         journal.extendBackTo(meta.applied(), meta.chain());
         if (journal.base().isAfter(meta.applied())) {
-            return resetHistory(
+            return startAfter(
+                    Finding.STATE_BEHIND,
                     "The journal begins at " + journal.base() + ", but the state file is older, at zxid "
-                            + meta.applied(),
-                    true);
+                            + meta.applied());
         }
         Long chain = journal.chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {
-            repairable &= journal.damageFound() != null;
-            return resetHistory("The journal and the state file have different histories at " + meta.applied());
+            return startAfter(
+                    Finding.STATE_FOREIGN,
+                    "The journal and the state file have different histories at " + meta.applied());
         }
         return opened;
     }
@@ -231,70 +228,76 @@ final class StateSelection {
         if (check.isPassed()) {
             return;
         }
-        if (journal.isAlone()) {
-            journal.loseVote(check.describe()); // on a standalone peer, this fails startup without --accept-loss
-        } else {
+        journal.found(Finding.BLOBS_DAMAGED, check.describe());
+        if (!journal.situation().alone()) {
             journal.note(check.describe() + ". Fetching the missing data from the other peers.");
         }
-        if (journal.isAlone() && acceptLoss) {
+        if (RecoveryTable.givesUpBlobs(journal.situation())) {
             check.declareLost();
         } else {
             check.requestRepair();
         }
     }
 
-    /**
-     * Rebuilds the state from the journal if the journal has the whole history; otherwise discards the journal's
-     * entries and chooses a new starting state.
-     */
-    private StateStore rebuild(String reason) throws IOException {
-        if (!journal.base().equals(Zxid.ZERO)) {
-            return resetHistory(reason);
-        }
+    private StateStore startAfter(Finding finding, String reason) throws IOException {
+        return startFrom(journal.found(finding, reason), reason);
+    }
+
+    private StateStore startFrom(Start start, String reason) throws IOException {
+        return switch (start) {
+            case UNCHANGED -> throw new IllegalStateException("no starting state was chosen after: " + reason);
+            case THIS_CHECKPOINT -> {
+                StateStore opened = Objects.requireNonNull(store);
+                restartLogAt(opened.fileName(), opened.meta());
+                yield opened;
+            }
+            case REBUILT -> {
+                dropState();
+                journal.rebuildState(emptyState(), reason);
+                yield stores.open(journal.stateFile());
+            }
+            case NEWEST_JOINED -> startFromNewest(this::fitsEpochs);
+            case NEWEST -> startFromNewest(meta -> true);
+            case EMPTY -> startEmpty();
+        };
+    }
+
+    private void dropState() throws IOException {
         closeStore();
         state = emptyStateMachine();
-        journal.rebuildState(emptyState(), reason);
-        return stores.open(journal.stateFile());
     }
 
-    private StateStore resetHistory(String reason) throws IOException {
-        return resetHistory(reason, false);
-    }
-
-    /**
-     * Discards the journal's entries and chooses a new starting state. If only the journal is damaged, or
-     * {@code --accept-loss} is given, the peer restarts from its newest intact checkpoint. That checkpoint is worth
-     * keeping because it may be newer than any other peer's data. In all other cases the peer restarts with an empty
-     * state.
-     */
-    private StateStore resetHistory(String reason, boolean journalAtFault) throws IOException {
-        closeStore();
-        journal.loseVote(reason);
-        String left = acceptLoss || journalAtFault ? newestIntactState() : null;
-        if (left != null) {
-            StateStore opened = stores.open(left);
-            store = opened;
-            state = read(opened);
-            checkValues();
-            StateMeta meta = opened.meta();
-            restartLogAt(left, meta);
-            journal.note("Resuming from the state file " + left + " at zxid " + meta.applied() + ".");
-            return opened;
+    private StateStore startFromNewest(Predicate<StateMeta> usable) throws IOException {
+        dropState();
+        String left = newestIntactState(usable);
+        if (left == null) {
+            return startEmpty();
         }
+        StateStore opened = stores.open(left);
+        store = opened;
+        state = read(opened);
+        checkValues();
+        StateMeta meta = opened.meta();
+        restartLogAt(left, meta);
+        journal.note("Resuming from the state file " + left + " at zxid " + meta.applied() + ".");
+        return opened;
+    }
+
+    private StateStore startEmpty() throws IOException {
+        dropState();
         emptied = true;
-        state = emptyStateMachine();
         String file = emptyState();
         journal.restartAt(file, Zxid.ZERO, ChainHash.EMPTY);
         return stores.open(file);
     }
 
     /** The newest intact, non-empty state file; null if there is none. */
-    private @Nullable String newestIntactState() throws IOException {
+    private @Nullable String newestIntactState(Predicate<StateMeta> usable) throws IOException {
         String newest = null;
         Zxid applied = Zxid.ZERO;
         for (String name : stores.names()) {
             try (StateStore candidate = stores.open(name)) {
-                if (candidate.meta().applied().isAfter(applied) && (acceptLoss || fitsEpochs(candidate.meta()))) {
+                if (candidate.meta().applied().isAfter(applied) && usable.test(candidate.meta())) {
                     state = read(candidate);
                     newest = name;
                     applied = candidate.meta().applied();
@@ -321,7 +324,7 @@ final class StateSelection {
      */
     void keepDamagedJournal() throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
-        if (journal.membership() != Membership.LEARNER || !repairable) {
+        if (journal.membership() != Membership.LEARNER || !journal.isRepairable()) {
             copy.invalidate();
         } else if (journal.hasJustLostVote() && !copy.keep()) {
             journal.note("Not enough disk space to keep a copy of the damaged journal for repair."
@@ -339,7 +342,11 @@ final class StateSelection {
         if (others.contains(listed)) {
             return listed;
         }
-        return others.isEmpty() || journal.membership() != Membership.LEARNER && !acceptLoss ? "" : others.get(0);
+        return others.isEmpty() || journal.membership() != Membership.LEARNER && !keepsAllStates() ? "" : others.get(0);
+    }
+
+    private boolean keepsAllStates() {
+        return RecoveryTable.otherStates(journal.situation()) == RecoveryTable.OtherStates.KEEP_ALL;
     }
 
     void closeStore() throws IOException {

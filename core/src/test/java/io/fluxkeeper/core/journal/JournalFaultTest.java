@@ -180,7 +180,7 @@ class JournalFaultTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage("Batch 5 of the journal cannot be read, although batches up to 13 were acknowledged"
                         + " (data directory memory): restore a backup, or start once with --accept-loss"
-                        + " to continue with the remaining data.");
+                        + " to continue with the remaining data, of which there may be none.");
     }
 
     @Test

@@ -234,7 +234,8 @@ class PeerRecoveryTest {
         assertThatThrownBy(() -> PeerRecovery.start(files, stores, alone))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageStartingWith("The state file state-0000000000000000.mv is damaged")
-                .hasMessageEndingWith("start once with --accept-loss to continue with the remaining data.");
+                .hasMessageEndingWith(
+                        "start once with --accept-loss to continue with the remaining data, of which there may be none.");
         assertThat(stores.names()).hasSize(1);
     }
 
