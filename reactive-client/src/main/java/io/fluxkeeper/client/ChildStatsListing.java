@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Routes;
@@ -38,7 +39,9 @@ final class ChildStatsListing {
         boolean isLast = !page.more() || page.children().isEmpty();
         return isLast
                 ? Mono.empty()
-                : page(page.children().get(page.children().size() - 1).name(), Freshness.local());
+                : page(
+                        page.children().get(page.children().size() - 1).name(),
+                        StaleReads.afterFirstPart(spec.freshness()));
     }
 
     private Mono<Listed> page(@Nullable String after, Freshness freshness) {

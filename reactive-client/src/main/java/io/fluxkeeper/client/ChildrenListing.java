@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
@@ -40,7 +41,12 @@ final class ChildrenListing {
 
     private Mono<ChildNames> next(ChildNames page) {
         boolean isLast = !page.more() || page.names().isEmpty();
-        return isLast ? Mono.empty() : page(page.names().get(page.names().size() - 1), page.pin(), Freshness.local());
+        return isLast
+                ? Mono.empty()
+                : page(
+                        page.names().get(page.names().size() - 1),
+                        page.pin(),
+                        StaleReads.afterFirstPart(spec.freshness()));
     }
 
     private Mono<ChildNames> page(@Nullable String after, @Nullable Long wanted, Freshness freshness) {

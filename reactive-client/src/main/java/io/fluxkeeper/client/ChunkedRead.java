@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Routes;
@@ -42,7 +43,7 @@ final class ChunkedRead {
     static Flux<Data> of(ClientSession session, ZnodePath path, int bytesMax, Freshness freshness) {
         return Flux.defer(() -> {
             ChunkedRead parts = new ChunkedRead(session, path, bytesMax);
-            return parts.part(null, freshness).expand(parts::next);
+            return parts.part(null, freshness).expand(part -> parts.next(part, StaleReads.afterFirstPart(freshness)));
         });
     }
 
@@ -55,10 +56,10 @@ final class ChunkedRead {
                         .onRetryExhaustedThrow((retries, last) -> last.failure()));
     }
 
-    private Mono<Data> next(Data part) {
+    private Mono<Data> next(Data part, Freshness freshness) {
         read += length(part);
         boolean isLast = read >= part.stat().dataLength() || length(part) == 0;
-        return isLast ? Mono.empty() : part(part.stat().mzxid(), Freshness.local());
+        return isLast ? Mono.empty() : part(part.stat().mzxid(), freshness);
     }
 
     private Mono<Data> part(@Nullable Zxid mzxid, Freshness freshness) {

@@ -98,6 +98,27 @@ public record ClientOptions(
                 true);
     }
 
+    /** Returns the options of the read-only connection that a client with these options uses for stale reads. */
+    public ClientOptions forStaleReads() {
+        return new ClientOptions(
+                addresses,
+                false,
+                sessionTimeout,
+                connectTimeout,
+                requestTimeout,
+                retryDelayMin,
+                retryDelayMax,
+                keepAlive,
+                keepAliveTimeout,
+                pendingWritesMax,
+                pendingReadsMax,
+                false,
+                proofs,
+                tls,
+                null,
+                false);
+    }
+
     /** @throws IllegalArgumentException unless the value is positive and at most 365 days */
     static void positive(String name, Duration value) {
         require(

@@ -18,6 +18,7 @@ import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -341,6 +342,17 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      */
     public <T> T attachment(Class<T> type, Supplier<T> initial) {
         return type.cast(session.attachments().computeIfAbsent(type, absent -> initial.get()));
+    }
+
+    /**
+     * Runs a read that has no freshness parameter, such as an observation. If the freshness allows stale data, the read
+     * may be repeated with a read-only view of this client. Not part of the API.
+     *
+     * @hidden
+     */
+    public <T> Mono<T> orStale(Freshness freshness, Function<FluxkeeperClient, Mono<T>> read) {
+        return session.orStale(
+                freshness, either -> read.apply(new FluxkeeperClient(either, boundSession, root, codec)));
     }
 
     /**

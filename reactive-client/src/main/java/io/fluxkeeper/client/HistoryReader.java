@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -105,7 +106,12 @@ record HistoryReader(ClientSession session, ZnodePath path) {
                         entries.addAll(page.entries());
                         return page.next() == null || entries.size() >= limit
                                 ? Mono.empty()
-                                : page(page.next(), limit - entries.size(), offset, length, Freshness.local());
+                                : page(
+                                        page.next(),
+                                        limit - entries.size(),
+                                        offset,
+                                        length,
+                                        StaleReads.afterFirstPart(freshness));
                     })
                     .last()
                     .map(last -> new ServerReply.History(last.zxid(), entries, last.next(), last.keptFrom()));

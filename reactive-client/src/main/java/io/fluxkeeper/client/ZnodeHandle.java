@@ -68,11 +68,13 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Reads the stat with this handle's freshness, to make the peer catch up. Call this method before a request that
-     * has no freshness parameter. That request is then at least as fresh, because a client's reads are monotonic.
+     * Gives this handle's freshness to a read that has no freshness parameter. If the peer may have to catch up, the stat
+     * is read first. The read is then at least as fresh, because a client's reads are monotonic.
      */
-    private Mono<?> catchUp() {
-        return freshness instanceof Freshness.Local ? Mono.empty() : stat();
+    private <T> Mono<T> withFreshness(Function<FluxkeeperClient, Mono<T>> read) {
+        return freshness instanceof Freshness.Local || freshness instanceof Freshness.AllowStale
+                ? client.orStale(freshness, read)
+                : stat().then(read.apply(client));
     }
 
     /** Reads the znode; empty if it does not exist. */
@@ -185,9 +187,8 @@ public final class ZnodeHandle {
     }
 
     private Flux<Znode> state(ObserveSpec spec) {
-        return catchUp()
-                .then(Mono.using(
-                        () -> client.cache(spec.includingData().untilExact()), ZnodeCache::ready, ZnodeCache::close))
+        return withFreshness(either -> Mono.using(
+                        () -> either.cache(spec.includingData().untilExact()), ZnodeCache::ready, ZnodeCache::close))
                 .flatMapIterable(cache -> cache.znodes().values())
                 .map(ZnodeHandle::withData);
     }
@@ -308,8 +309,7 @@ public final class ZnodeHandle {
      * Reads the ACL; empty if the znode does not exist. Digests are hidden from clients that may not change the ACL.
      */
     public Mono<ZnodeAcl> acl() {
-        return catchUp()
-                .then(client.raw().acl(path.value()))
+        return withFreshness(either -> either.raw().acl(path.value()))
                 .map(read -> new ZnodeAcl(
                         Objects.requireNonNullElse(read.acl(), List.of(Acl.OPEN)),
                         read.stat().aversion()))

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.health.LeaderTimeout;
 import io.fluxkeeper.core.consensus.log.BroadcastLog;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.log.LogPosition;
@@ -38,6 +39,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     private final TreeMap<PeerId, Input.LinkUp> links = new TreeMap<>();
 
+    private final LeaderTimeout leaderTimeout;
     private final UnsafeRecovery recovery;
     private final DuplicateIdGuard duplicateIdGuard;
     private final int recoveryTimeoutTicks;
@@ -75,7 +77,13 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      *
      * @param recoveryTimeoutTicks the ticks without a leader after which {@code --accept-loss} takes effect
      */
-    protected LinkedPeer(Ensemble ensemble, Bootstrap bootstrap, RecoveredLog recovered, int recoveryTimeoutTicks) {
+    protected LinkedPeer(
+            Ensemble ensemble,
+            Bootstrap bootstrap,
+            RecoveredLog recovered,
+            int recoveryTimeoutTicks,
+            LeaderTimeout leaderTimeout) {
+        this.leaderTimeout = leaderTimeout;
         this.ensemble = ensemble;
         this.bootstrap = bootstrap;
         bootstrap.setRestoredBackup(InitialState.of(recovered));
@@ -85,6 +93,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         this.recoveryTimeoutTicks = recoveryTimeoutTicks;
         this.duplicateIdGuard = new DuplicateIdGuard(recoveryTimeoutTicks);
         this.recovery = new UnsafeRecovery(this, recovered.acceptsLoss(), recoveryTimeoutTicks);
+    }
+
+    public final LeaderTimeout leaderTimeout() {
+        return leaderTimeout;
     }
 
     /** The end of this peer's log, for comparison with other peers. */

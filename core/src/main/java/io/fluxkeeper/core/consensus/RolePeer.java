@@ -158,6 +158,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         if (!isStaleLink(other, link)) {
             peer.linkDown(other);
             health.linkDown(other);
+            peer.leaderTimeout().linkDown(other);
             unlinked(other);
             current().linkDown(other);
         }
@@ -340,6 +341,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             log.retention().tick(peer.now());
             boolean follows = current().role() == Role.FOLLOWING && current().isServing();
             health.tick(follows ? current().leader() : null);
+            peer.leaderTimeout().tick(peer.now(), follows ? current().leader() : null);
             ticked();
             current().tick();
             peer.recovery();
@@ -350,6 +352,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             if (isStaleLink(received.from(), received.link())) {
                 return;
             }
+            peer.leaderTimeout().heard(received.from(), peer.now());
             if (received.message() instanceof MembershipState membershipState) {
                 peer.onMembershipState(received.from(), membershipState);
                 onMembershipState(received.from());

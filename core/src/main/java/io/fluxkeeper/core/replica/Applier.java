@@ -167,6 +167,7 @@ final class Applier {
                 "cannot apply transaction %s: the state is already at zxid %s",
                 entry.zxid(),
                 context.state.applied());
+        context.readOnly.closeAll();
         Applied applied = context.state.apply(entry.zxid(), entry.checksummed());
         checkpointer.executed(entry);
         values.applied(applied.changes());

@@ -46,6 +46,10 @@ final class PeerAdminProcessor {
             context.output.reply(from.handle(), clients(page));
         } else if (request instanceof ClientRequest.HandOver transfer) {
             transferLeadership(from.handle(), transfer.to());
+        } else if (request instanceof ClientRequest.BeginReadOnly) {
+            ServerReply refused = context.readOnly.begin(from.connection());
+            context.output.reply(
+                    from.handle(), refused == null ? new ServerReply.Synced(context.state.applied()) : refused);
         } else if (request instanceof ClientRequest.Relay) {
             // This reply tells the host that the request is authorized. The host fetches the other member's answer.
             context.output.reply(from.handle(), ServerReply.Relayed.empty(context.state.applied(), null));

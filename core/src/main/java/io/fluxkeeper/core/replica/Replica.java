@@ -182,6 +182,10 @@ public final class Replica {
         watches.enforcesAcls(state.enforcesAcls());
         recipes = new RecipeStreams(context, attachments, writes, watches, new Output());
         peer.setWatchSources(watches, connection -> fifo.watchesOf(connection) + recipes.sizeOf(connection));
+        context.readOnly.onClosing(connection -> {
+            watches.connectionClosed(connection);
+            fifo.connectionClosed(connection);
+        });
         digests = new ConsistencyChecker(context, effect -> effects.add(effect));
         checkpointer = new Checkpointer(context);
         applier = new Applier(
@@ -202,6 +206,7 @@ public final class Replica {
                 fifo,
                 responseBudget,
                 context.quotas,
+                context.readOnly,
                 members,
                 new ContainerReaper(context, sequencer),
                 new TtlReaper(context, sequencer),
@@ -337,7 +342,10 @@ public final class Replica {
         String disk =
                 diskLow ? "free disk space is below journal.freeBytesMin: free up disk space or delete znodes" : null;
         String space = withWarning(disk, treeWarning());
-        return withWarning(withWarning(membershipWarning(), space), context.status.serving() ? null : missingLinks());
+        String outage = context.status.serving()
+                ? null
+                : withWarning(missingLinks(), context.readOnly.isActive() ? "in read-only mode" : null);
+        return withWarning(withWarning(membershipWarning(), space), outage);
     }
 
     /**
@@ -389,7 +397,8 @@ public final class Replica {
                 !context.config.access().strict()
                         || context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, identities),
                 members.quorumStats(reads.pendingReadIndexes()),
-                fifo.dataWatches());
+                fifo.dataWatches(),
+                context.readOnly.isActive());
     }
 
     private void consensus(Input input) {
@@ -472,7 +481,10 @@ public final class Replica {
     }
 
     private void subscribed(ReplicaInput.Subscribed subscribed) {
-        if (subscribed.request() instanceof RecipeRequest recipe) {
+        Refused readOnly = context.readOnly.check(subscribed.connection(), subscribed.request());
+        if (readOnly != null) {
+            effects.add(new ReplicaEffect.EndSubscription(subscribed.subscription(), readOnly));
+        } else if (subscribed.request() instanceof RecipeRequest recipe) {
             if (recipe instanceof RecipeRequest.Lock resumed && resumed.stamp() == null) {
                 // The other streams make writes, which report a missing READ permission themselves.
                 resumed.locks()
@@ -480,7 +492,7 @@ public final class Replica {
                                 lock -> context.aclDryRun.checkWatch(lock.path().value(), subscribed.identities()));
             }
             recipes.subscribe(subscribed, recipe);
-        } else if (context.shuttingDown || !context.mayRead()) {
+        } else if (context.shuttingDown || !context.mayRead(subscribed.connection())) {
             ErrorCode code = context.shuttingDown ? ErrorCode.SHUTTING_DOWN : ErrorCode.NOT_SERVING;
             effects.add(new ReplicaEffect.EndSubscription(
                     subscribed.subscription(),
@@ -561,6 +573,7 @@ public final class Replica {
     private void beginLoading(Input.SnapshotFetched snapshot) {
         applier.executeAll(effects);
         checkpointer.flushAll(effects);
+        context.readOnly.closeAll();
         context.loadingSnapshot = true;
         gate.pauseLogLane(true);
         consensus(new Input.SnapshotLoading(true));
@@ -598,6 +611,7 @@ public final class Replica {
         if (install.keepOld()) {
             checkpointer.flushAll(effects); // the old state file will be kept, so bring it up to date
         }
+        context.readOnly.closeAll();
         context.state = state;
         versions.stateReplaced(gate, effects);
         if (!context.loadingSnapshot) {
@@ -898,8 +912,8 @@ public final class Replica {
         }
 
         @Override
-        public void limitReached(String message) {
-            effects.add(new ReplicaEffect.LimitReached(message));
+        public void warn(String message) {
+            effects.add(new ReplicaEffect.Warning(message));
         }
 
         @Override

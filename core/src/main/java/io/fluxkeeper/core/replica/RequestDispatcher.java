@@ -67,7 +67,12 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     }
 
     void dispatch(Requested requested) {
-        requested.request().handledBy(this, requested);
+        Refused readOnly = context.readOnly.check(requested.connection(), requested.request());
+        if (readOnly == null) {
+            requested.request().handledBy(this, requested);
+        } else {
+            context.output.reply(requested.handle(), readOnly);
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,18 @@ public final class Scrubber {
         Phase current = phase == null ? new Rows(inUse) : phase;
         phase = current;
         return current.step(inUse);
+    }
+
+    /** Abandons the current pass, and verifies the state file's rows for as long as there is time. */
+    public void verifyRows(StateStore inUse, BooleanSupplier hasTime) throws IOException {
+        Rows rows = new Rows(inUse);
+        phase = rows;
+        do {
+            rows.step(inUse);
+        } while (rows.equals(phase) && hasTime.getAsBoolean());
+        if (rows.equals(phase)) {
+            rows.end(List.of());
+        }
     }
 
     private interface Phase {

@@ -421,6 +421,11 @@ public final class StateMachine {
         return found == null ? null : View.of(found);
     }
 
+    /** Whether the session is live, and one of the concatenated keys is its password hash. */
+    public boolean mayAttach(SessionId session, byte[] keys) {
+        return sessions.checkAttach(applied(), session, keys) == null;
+    }
+
     public int sessionCount() {
         return sessions.size();
     }

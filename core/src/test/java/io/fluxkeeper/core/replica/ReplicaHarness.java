@@ -18,6 +18,8 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.contract.CheckpointBounds;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -96,14 +98,30 @@ public final class ReplicaHarness {
         return new ReplicaHarness(newest, false, bounds).leads();
     }
 
+    /** Creates a replica that has no leader yet, and on which read-only mode is enabled. */
+    static ReplicaHarness withReadOnlyMode() {
+        return new ReplicaHarness(
+                EnsembleSettings.DEFAULT,
+                false,
+                ReplicaConfig.Bounds.DEFAULT,
+                new PeerAccess(false, false, true, true));
+    }
+
     private ReplicaHarness(EnsembleSettings settings, boolean raisesNew, ReplicaConfig.Bounds bounds) {
+        this(settings, raisesNew, bounds, PeerAccess.DEFAULT);
+    }
+
+    private ReplicaHarness(
+            EnsembleSettings settings, boolean raisesNew, ReplicaConfig.Bounds bounds, PeerAccess access) {
         ReplicaConfig config = new ReplicaConfig(
                 new Ensemble(SELF, new TreeSet<>(Set.of(SELF, OTHER, new PeerId(3)))),
                 1,
                 TICK_MILLIS,
                 bounds,
                 "test",
-                raisesNew);
+                raisesNew,
+                CheckpointBounds.DEFAULT,
+                access);
         state = new StateMachine(settings);
         replica = new Replica(config, broadcast, state, 0);
         consensus(new Input.LinkUp(OTHER, LINK, settings.semanticsVersion()));

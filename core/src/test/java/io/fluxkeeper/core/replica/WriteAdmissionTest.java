@@ -268,16 +268,14 @@ class WriteAdmissionTest {
         Client offender = new Client().opened();
         offender.write(directory("/team"));
         offender.repeatUntil(ErrorCode.TREE_FULL, i -> createWithData("/team/" + i));
-        assertThat(peer.asked(ReplicaEffect.LimitReached.class))
+        assertThat(peer.asked(ReplicaEffect.Warning.class))
                 .singleElement()
-                .extracting(ReplicaEffect.LimitReached::message)
+                .extracting(ReplicaEffect.Warning::message)
                 .asString()
                 .contains("The tree has no room", "/team/", "10.0.0.1");
         offender.repeatUntil(ErrorCode.TREE_FULL, i -> directory("/team/empty" + i));
         offender.repeatUntil(ErrorCode.TREE_FULL, i -> ephemeral("/team/e"));
-        assertThat(peer.asked(ReplicaEffect.LimitReached.class))
-                .as("once a minute")
-                .isEmpty();
+        assertThat(peer.asked(ReplicaEffect.Warning.class)).as("once a minute").isEmpty();
 
         Client bystander = new Client().opened();
         assertThat(bystander.write(create("/data"))).isEqualTo(ErrorCode.TREE_FULL);
@@ -359,7 +357,7 @@ class WriteAdmissionTest {
         assertThat(last).isEqualTo(ErrorCode.TOO_BUSY);
         assertThat(peer.state().replyBytes())
                 .isLessThan(MemoryBudgets.ofThisJvm().unevictedReplies() + 1_024);
-        assertThat(peer.asked(ReplicaEffect.LimitReached.class))
+        assertThat(peer.asked(ReplicaEffect.Warning.class))
                 .singleElement()
                 .asString()
                 .contains("semanticsVersion=6");

@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 
 /** Creates the algorithms under test, with timeouts and limits small enough for a run to reach them. */
 final class Broadcasts {
-    private static final ZabTiming ZAB_TIMING = new ZabTiming(2, 4, 4, 15, 30, 30, 400, 30);
-    private static final PaxosTiming PAXOS_TIMING = new PaxosTiming(2, 4, 15, 30, 30, 400, 30);
+    private static final ZabTiming ZAB_TIMING = new ZabTiming(2, 4, 4, 15, 30, 30, 400, 30, 8);
+    private static final PaxosTiming PAXOS_TIMING = new PaxosTiming(2, 4, 15, 30, 30, 400, 30, 8);
 
     private Broadcasts() {}
 

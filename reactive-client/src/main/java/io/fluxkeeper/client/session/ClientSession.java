@@ -89,6 +89,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
     private final CloseSteps closeSteps = new CloseSteps();
     private final SessionStates states;
+    private final StaleReads staleReads;
+
+    /** Whether this object is not a client of its own, but the read-only connection of {@link StaleReads}. */
+    private final boolean readOnly;
+
     private final SessionEvents events = new SessionEvents();
     private final Sinks.Empty<Void> closed = Sinks.empty();
     private final Disposable.Swap watchdog = Disposables.swap();
@@ -117,7 +122,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** The fatal error that makes the client unusable, or null. */
     private @Nullable ClientClosedException broken;
 
-    private ClientSession(ClientOptions options, ClientLoop loop, Random random) {
+    private ClientSession(ClientOptions options, ClientLoop loop, Random random, boolean readOnly) {
+        this.readOnly = readOnly;
+        this.staleReads = new StaleReads(this, this::connectReadOnly);
         this.options = options;
         this.loop = loop;
         this.random = random;
@@ -153,7 +160,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         return new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super ClientSession> actual) {
-                ClientSession session = new ClientSession(options, loop, random);
+                ClientSession session = new ClientSession(options, loop, random, false);
                 Opening opening = session.new Opening(actual);
                 actual.onSubscribe(opening);
                 loop.execute(() -> session.start(opening));
@@ -166,13 +173,28 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
      * it.
      */
     public static ClientSession inBackground(ClientOptions options, ClientLoop loop, Random random) {
-        ClientSession session = new ClientSession(options, loop, random);
+        ClientSession session = new ClientSession(options, loop, random, false);
         loop.execute(() -> {
             loop.onLinkageError(session::broken);
             session.deadlines.begin();
             session.attacher.start();
         });
         return session;
+    }
+
+    private ClientSession connectReadOnly() {
+        ClientSession connection = new ClientSession(options.forStaleReads(), loop, random, true);
+        connection.deadlines.begin();
+        connection.attacher.start();
+        return connection;
+    }
+
+    /**
+     * Runs a read of any number of requests and streams. If the freshness allows it, the read may be repeated on a
+     * read-only connection; other kinds of freshness are up to the read. Cold and thread-safe.
+     */
+    public <T> Mono<T> orStale(Freshness freshness, Function<ClientSession, Mono<T>> read) {
+        return freshness instanceof Freshness.AllowStale stale ? staleReads.race(stale, read) : read.apply(this);
     }
 
     /** Reads with {@link Freshness#local()}. */
@@ -184,6 +206,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** Returns a read that is retried until it gets a response. Cold and thread-safe. */
     public <R extends ServerReply> Mono<R> read(
             Routes.Route<?, R> route, Freshness freshness, Function<ReadStamp, ? extends ClientRequest> request) {
+        if (freshness instanceof Freshness.AllowStale stale) {
+            return staleReads.race(stale, either -> either.read(route, request));
+        }
         Mono<R> call = new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super R> actual) {
@@ -444,9 +469,22 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     }
 
     @Override
+    public boolean isReadOnly() {
+        return readOnly;
+    }
+
+    boolean isTerminated() {
+        return terminated;
+    }
+
+    @Override
     public void onAttached(Link attached, ServerReply.@Nullable SessionOpened opened, long sentNanos) {
         link = attached;
-        preferredPeerReturn.attached(attached.address());
+        if (readOnly) {
+            atLeast = null; // any stale state will do, also an older one than the last peer had
+        } else {
+            preferredPeerReturn.attached(attached.address());
+        }
         peerDiscovery.attached(attached);
         seenOnConnection = Zxid.ZERO;
         attached.whenClosed(() -> lost(attached));
@@ -654,6 +692,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         attacher.stop();
         preferredPeerReturn.stop();
         peerDiscovery.stop();
+        staleReads.close();
         deadlines.end();
         watchdog.dispose();
         closeTimers.dispose();
@@ -679,6 +718,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     }
 
     private String name() {
+        if (readOnly) {
+            return "a read-only connection";
+        }
         return session == null ? "a client without a session" : session.toString();
     }
 

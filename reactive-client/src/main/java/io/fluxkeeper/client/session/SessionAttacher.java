@@ -44,6 +44,9 @@ final class SessionAttacher {
         /** The request that opens or reattaches the session; null for a client without a session. */
         ClientRequest.@Nullable OpenSession openRequest();
 
+        /** Whether to accept only a peer in read-only mode. */
+        boolean isReadOnly();
+
         /**
          * Called when the client has connected and has attached its session, if it has one.
          *
@@ -132,7 +135,7 @@ final class SessionAttacher {
         if (permanentFailures >= addresses.size() && !listener.onPermanentFailure()) {
             return;
         }
-        if (failures == addresses.size()) {
+        if (failures == addresses.size() && !listener.isReadOnly()) {
             LOG.warn(
                     "no peer can be reached; the client keeps trying all peers. Last error: {}",
                     lastFailure == null ? "none" : StreamErrors.describe(lastFailure));
@@ -214,7 +217,15 @@ final class SessionAttacher {
             Duration left = peerTimeout.minusNanos(loop.nanos() - peer.sinceNanos());
             timeout = loop.after(
                     left.isNegative() ? Duration.ZERO : left, () -> refused(connector.timeoutError(peer.address())));
-            authenticate(found, 0);
+            if (listener.isReadOnly()) {
+                found.request(
+                        Routes.PEER_READ_ONLY,
+                        new ClientRequest.BeginReadOnly(),
+                        0,
+                        new Step<>(() -> authenticate(found, 0)));
+            } else {
+                authenticate(found, 0);
+            }
         }
 
         /**
@@ -223,7 +234,11 @@ final class SessionAttacher {
          */
         private void authenticate(Link found, int next) {
             if (next < credentials.size()) {
-                found.request(Routes.AUTHENTICATE, credentials.get(next), next, new AuthHandler());
+                found.request(
+                        Routes.AUTHENTICATE,
+                        credentials.get(next),
+                        next,
+                        new Step<>(() -> authenticate(found, next + 1)));
             } else {
                 open(found);
             }
@@ -232,7 +247,9 @@ final class SessionAttacher {
         private void open(Link found) {
             ClientRequest.OpenSession open = listener.openRequest();
             if (open == null) {
-                found.request(Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), 0, new LivenessCheck());
+                // An open connection alone does not prove that the peer responds.
+                found.request(
+                        Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), 0, new Step<>(() -> done(null)));
                 return;
             }
             sentNanos = loop.nanos();
@@ -261,36 +278,18 @@ final class SessionAttacher {
             refused(cause);
         }
 
-        /**
-         * Handles the response to the status request that a client without a session sends after connecting. An open
-         * connection alone does not prove that the peer responds.
-         */
-        private final class LivenessCheck implements ReplyHandler<ServerReply.Status> {
-            @Override
-            public void onReply(ServerReply.Status status, int any) {
-                if (attempt == Attempt.this) {
-                    done(null);
-                }
+        /** Handles the response to a request whose only result is that the attempt may continue. */
+        private final class Step<R extends ServerReply> implements ReplyHandler<R> {
+            private final Runnable then;
+
+            Step(Runnable then) {
+                this.then = then;
             }
 
             @Override
-            public void onRefused(ServerReply.Refused refused, int any) {
-                // A peer that requires authentication may reject even a status request.
-                Attempt.this.onRefused(refused, any);
-            }
-
-            @Override
-            public void onLost(Throwable cause, int any) {
-                refused(cause);
-            }
-        }
-
-        private final class AuthHandler implements ReplyHandler<ServerReply.WhoIs> {
-            @Override
-            public void onReply(ServerReply.WhoIs who, int index) {
-                Link found = link;
-                if (attempt == Attempt.this && found != null) {
-                    authenticate(found, index + 1);
+            public void onReply(R reply, int any) {
+                if (attempt == Attempt.this && link != null) {
+                    then.run();
                 }
             }
 

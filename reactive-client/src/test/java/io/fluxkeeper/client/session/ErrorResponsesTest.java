@@ -56,6 +56,7 @@ class ErrorResponsesTest {
                     PIN_ENDED,
                     TREE_FULL,
                     QUOTA_EXCEEDED,
+                    READ_ONLY,
                     SYSTEM_ERROR -> RefusedException.class;
             case BAD_ARGUMENTS, UNIMPLEMENTED, UNKNOWN_ROUTE, MALFORMED, TOO_LARGE, REPLY_TOO_LARGE, UNKNOWN_SESSION ->
                 BadRequestException.class;

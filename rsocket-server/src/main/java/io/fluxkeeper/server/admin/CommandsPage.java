@@ -25,7 +25,7 @@ public record CommandsPage(AdminQuery adminQuery, HttpCommands commands) impleme
         }
         return adminQuery
                 .overview()
-                .flatMap(overview -> overview.status().serving() || command.equals("ruok")
+                .flatMap(overview -> overview.answersReads() || command.equals("ruok")
                         ? commands.answer(command, overview).map(AdminResponse::json)
                         : Mono.just(AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, notServing(command))));
     }

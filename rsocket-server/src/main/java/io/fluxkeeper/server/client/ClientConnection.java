@@ -12,7 +12,6 @@ import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import java.util.List;
@@ -72,6 +71,11 @@ final class ClientConnection implements RSocket, FrontConnection {
     @Override
     public Identities identities() {
         return connection.identities;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return requests.isReadOnly();
     }
 
     @Override
@@ -144,10 +148,10 @@ final class ClientConnection implements RSocket, FrontConnection {
     void overflow(long unsentBytes) {
         if (!connection.isClosing()) {
             connection.listener.metrics().closedForUnsentBytes();
-            close("the client reads too slowly: this connection has " + unsentBytes + " unsent bytes, more than "
-                    + connection.listener.limits().unsentBytesMax());
-            // Abort the connection, because a graceful close would wait for the client to read.
-            ChannelFuture unused = connection.channel.close();
+            String reason = "the client reads too slowly: this connection has " + unsentBytes
+                    + " unsent bytes, more than " + connection.listener.limits().unsentBytesMax();
+            close(reason);
+            connection.unsent.meter.evict(reason);
         }
     }
 

@@ -83,9 +83,9 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
      * @param framingBytes the size of the transport's prefix before each frame
      */
     Mono<Void> serve(DuplexConnection transport, reactor.netty.Connection netty, int framingBytes) {
-        UnsentBytes unsent = new UnsentBytes(channel, framingBytes, services.limits(), this);
+        UnsentBytes unsent = new UnsentBytes(
+                channel, framingBytes, services.limits(), services.front().unread(), this);
         netty.addHandlerLast("fluxkeeper.unsent", unsent);
-        services.front().unread().monitor(channel, unsent::unsent);
         FrameGate gate = new FrameGate(transport, unsent, services.limits(), services.metrics());
         LiveConnection monitored =
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});

@@ -37,6 +37,10 @@ final class ClientPortMetrics {
         this.closedForUnfinishedBytes =
                 counter("closed.unfinished", "Connections closed because of an incomplete frame");
         this.watchItems = counter("watch.items", "Items sent to clients on watch and observe streams");
+        meters.counter(
+                "fluxkeeper.client.closed.slow",
+                "Connections closed because their clients read too slowly",
+                front.unread()::evictions);
         gauge("connections", front.admission()::connections, "Connections that finished their SETUP");
         gauge("handshakes", front.admission()::handshakes, "Connections that have not finished their SETUP");
         gauge("connection.bytes", front.admission()::bytes, "Estimated heap used by open connections");

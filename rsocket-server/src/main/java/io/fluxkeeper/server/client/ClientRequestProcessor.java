@@ -48,6 +48,8 @@ final class ClientRequestProcessor {
     /** Whether a user authentication is in progress. */
     private boolean authenticating;
 
+    private boolean readOnly;
+
     /** The total {@link ResponseSize} of the responses sent since the last report to the replica. */
     private long sentBytes;
 
@@ -60,7 +62,7 @@ final class ClientRequestProcessor {
         this.client = client;
         this.connection = connection;
         this.listener = connection.listener;
-        this.budget = listener.unanswered().open(connection.channel, connection::close);
+        this.budget = listener.unanswered().open(connection.unsent.meter);
         RequestObservers requestObservers = listener.front().requestObservers();
         this.slow = requestObservers.slow();
         this.observations = requestObservers.observations() == null
@@ -152,6 +154,10 @@ final class ClientRequestProcessor {
         }
     }
 
+    boolean isReadOnly() {
+        return readOnly;
+    }
+
     /** The number of requests since the connection was opened. */
     long count() {
         return received.get();
@@ -188,7 +194,10 @@ final class ClientRequestProcessor {
                 return rejectCredential(Identities.failureMessage(authenticate.scheme()));
             }
         }
-        ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();
+        // Without a quorum, users can authenticate only after the connection has become read-only.
+        ServerReply.Refused unauthenticated = pending.request instanceof ClientRequest.BeginReadOnly
+                ? null
+                : connection.checkRequiredAuthentication();
         if (unauthenticated != null) {
             return unauthenticated;
         }
@@ -265,6 +274,8 @@ final class ClientRequestProcessor {
     void answered(PendingRequest pending, ServerReply answer) {
         if (pending == freeHeartbeat) {
             freeHeartbeat = null;
+        } else if (pending.request instanceof ClientRequest.BeginReadOnly && answer instanceof ServerReply.Synced) {
+            readOnly = true;
         }
         unanswered--;
         budget.release(pending.cost, pending.isNumbered());

@@ -16,7 +16,6 @@ import io.netty.channel.Channel;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ConnectionCloseException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,8 +76,9 @@ final class ConnectionServices {
         this.unsent = unsent;
         this.outbox = listener.port().outboxOf(channel.eventLoop());
         this.sentItems = new SentItemsReporter(
-                channel, unsent, outbox, bytes -> sendUrgent(new ReplicaInput.ItemsSent(number, bytes)));
+                unsent.meter, outbox, bytes -> sendUrgent(new ReplicaInput.ItemsSent(number, bytes)));
         unsent.reportTo(sentItems);
+        unsent.meter.setListener(sentItems);
         this.lane = new ReplicaInputQueue(channel.eventLoop(), listener.front().mailbox(), () -> {});
         this.encoder = listener.encoders().of(channel.eventLoop());
         this.codec = codec;
@@ -170,9 +170,8 @@ final class ConnectionServices {
             closing = true;
             flush();
             gate.sendErrorAndClose(new ConnectionCloseException(reason));
-            // Abort at once if the client is not reading: it would not see the reason, and other clients may need the
-            // memory.
-            FrontPort.abortAfter(channel, sentItems.isStalled() ? Duration.ZERO : FrontPort.CLOSE_GRACE);
+            FrontPort.abortAfter(channel, FrontPort.CLOSE_GRACE);
+            unsent.meter.evictIfDeaf(reason);
         }
     }
 

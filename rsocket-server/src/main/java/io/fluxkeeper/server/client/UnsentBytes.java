@@ -1,13 +1,14 @@
 package io.fluxkeeper.server.client;
 
 import io.fluxkeeper.server.front.ClientLimits;
+import io.fluxkeeper.server.front.OutputMeter;
+import io.fluxkeeper.server.front.UnreadResponses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts a connection's bytes that the socket has not accepted yet. They wait in RSocket's unbounded queue
  * (rsocket-java issues 514 and 752) or in Netty's outbound buffer. This handler counts a frame until the frame leaves
- * RSocket's queue, and relies on Netty's count after that.
+ * RSocket's queue, and relies on the {@link OutputMeter} after that.
  *
  * <p>Watch items are counted as soon as the replica emits them, before they are encoded. The replica reads the change
  * log faster than an event loop encodes items, so uncounted items would pile up. Each queued frame counts an extra
@@ -37,6 +38,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
         void overflow(long unsentBytes);
     }
 
+    final OutputMeter meter;
+
     private final Channel channel;
     private final int framingBytes;
     private final ClientLimits limits;
@@ -57,9 +60,6 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** Whether a marker written by {@link #watchForDrain} is pending. Confined to the event loop. */
     private boolean drainWatchPending;
 
-    /** The total bytes passed on to Netty. Confined to the event loop. */
-    private long written;
-
     /** Reports sent watch items to the replica; null before the SETUP. */
     private @Nullable SentItemsReporter items;
 
@@ -68,11 +68,14 @@ final class UnsentBytes extends ChannelDuplexHandler {
      *
      * @param framingBytes the size of the transport's prefix before each frame
      */
-    UnsentBytes(Channel channel, int framingBytes, ClientLimits limits, Watermarks watermarks) {
+    UnsentBytes(Channel channel, int framingBytes, ClientLimits limits, UnreadResponses total, Watermarks watermarks) {
         this.channel = channel;
         this.framingBytes = framingBytes;
         this.limits = limits;
         this.watermarks = watermarks;
+        this.meter = OutputMeter.install(channel, FRAME_OVERHEAD_BYTES, total);
+        // Clamp at 0, because a closing ERROR frame is written without having been counted.
+        meter.includeUpstream(() -> Math.max(0, queued.get()));
     }
 
     void reportTo(SentItemsReporter reporter) {
@@ -110,7 +113,6 @@ final class UnsentBytes extends ChannelDuplexHandler {
         int bytes = message instanceof ByteBuf buffer
                 ? buffer.readableBytes()
                 : message instanceof ByteBufHolder holder ? holder.content().readableBytes() : framingBytes;
-        written += bytes;
         super.write(context, message, promise);
         queued.addAndGet(framingBytes - bytes - FRAME_OVERHEAD_BYTES);
         checkWatermarks();
@@ -129,9 +131,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
             context.write(Unpooled.EMPTY_BUFFER).addListener(left -> {
                 drainWatchPending = false;
                 checkWatermarks();
-                ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
                 // Keep watching while Netty has unsent data. If its buffer is empty, the next write() resumes watching.
-                if (pending != null && !pending.isEmpty()) {
+                if (meter.isSocketFull()) {
                     watchForDrain(context);
                     context.flush();
                 }
@@ -159,24 +160,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
         return full;
     }
 
-    /** The current backlog in bytes. Call on the event loop. */
-    long unsent() {
-        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer(); // null once the channel is closed
-        // Clamp at 0, because a closing ERROR frame is written without having been counted.
-        long inQueue = Math.max(0, queued.get());
-        return pending == null
-                ? inQueue
-                : inQueue + pending.totalPendingWriteBytes() + (long) pending.size() * FRAME_OVERHEAD_BYTES;
-    }
-
-    /** The approximate bytes that the socket has accepted so far, including those of a partly written frame. */
-    long sent() {
-        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-        return pending == null ? written : written - pending.totalPendingWriteBytes() + pending.currentProgress();
-    }
-
     private void checkWatermarks() {
-        long unsent = unsent();
+        long unsent = meter.backlog();
         if (items != null) {
             items.update(unsent);
         }

@@ -193,6 +193,8 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
                     + " path that includes a directory and contains no %",
             AuditTarget::of);
 
+    public static final ConfigKey<Boolean> READ_ONLY_MODE =
+            key("readOnlyMode", "false", "true or false", ConfigValues::parseBoolean);
     public static final ConfigKey<Duration> SHUTDOWN_TIMEOUT =
             key("shutdownTimeout", "10s", TIME, ConfigValues::duration);
 

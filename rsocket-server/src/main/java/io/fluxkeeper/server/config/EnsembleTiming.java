@@ -12,9 +12,11 @@ import java.time.Duration;
  *     replaces a hung leader sooner. A process that exits is detected without this timeout.
  * @param initTicks how long election, discovery and synchronisation may take before they restart; at least syncTicks
  * @param diskStallTicks how long the disk may stall before a peer stops serving or leading; must exceed pingTicks
+ * @param adaptive whether a follower waits only half of syncTicks while its leaders have been punctual
  */
-public record EnsembleTiming(Duration tickTime, int pingTicks, int syncTicks, int initTicks, int diskStallTicks) {
-    public static final EnsembleTiming DEFAULT = new EnsembleTiming(Duration.ofMillis(50), 4, 30, 60, 60);
+public record EnsembleTiming(
+        Duration tickTime, int pingTicks, int syncTicks, int initTicks, int diskStallTicks, boolean adaptive) {
+    public static final EnsembleTiming DEFAULT = new EnsembleTiming(Duration.ofMillis(50), 4, 30, 60, 60, true);
 
     public EnsembleTiming {
         require(
@@ -38,6 +40,16 @@ public record EnsembleTiming(Duration tickTime, int pingTicks, int syncTicks, in
                 "timing.diskStallTicks (%d) must exceed timing.pingTicks (%d)",
                 diskStallTicks,
                 pingTicks);
+    }
+
+    /** Creates a timing with a fixed timeout. */
+    public EnsembleTiming(Duration tickTime, int pingTicks, int syncTicks, int initTicks, int diskStallTicks) {
+        this(tickTime, pingTicks, syncTicks, initTicks, diskStallTicks, false);
+    }
+
+    /** The shortest time that a follower waits for a silent leader. */
+    public int syncTicksMin() {
+        return adaptive ? Math.max(syncTicks / 2, 2 * pingTicks + 1) : syncTicks;
     }
 
     /** Converts a duration to ticks, rounding up; the result is at least 1. */

@@ -177,7 +177,8 @@ public record ServerConfig(
                 text.get(ConfigKey.PING_TICKS),
                 text.get(ConfigKey.SYNC_TICKS),
                 text.get(ConfigKey.INIT_TICKS),
-                text.get(ConfigKey.DISK_STALL_TICKS));
+                text.get(ConfigKey.DISK_STALL_TICKS),
+                !text.has(ConfigKey.TICK_TIME) && !text.has(ConfigKey.PING_TICKS) && !text.has(ConfigKey.SYNC_TICKS));
         SortedMap<PeerId, PeerAddress> ensemble = text.find(ConfigKey.ENSEMBLE).orElseGet(TreeMap::new);
         if (!ensemble.isEmpty() && !text.has(ConfigKey.ID)) {
             throw new ConfigException(
@@ -226,7 +227,8 @@ public record ServerConfig(
                         text.find(ConfigKey.SUPER).orElseGet(Set::of),
                         text.get(ConfigKey.PLAIN),
                         text.find(ConfigKey.REQUIRED).orElseGet(Set::of),
-                        text.get(ConfigKey.ZOOKEEPER_STRICT_ACCESS)),
+                        text.get(ConfigKey.ZOOKEEPER_STRICT_ACCESS),
+                        text.get(ConfigKey.READ_ONLY_MODE)),
                 text.get(ConfigKey.ADMIN).orElse(null),
                 sasl(text),
                 TlsSettings.of(text, clients.host()),

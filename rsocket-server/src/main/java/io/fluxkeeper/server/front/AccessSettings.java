@@ -12,8 +12,10 @@ import java.util.Set;
  * @param required a client must authenticate with one of these schemes before any request; empty to allow anonymous
  *     clients
  * @param strict false to reveal to ZooKeeper clients all that ZooKeeper reveals
+ * @param readOnlyMode whether clients may ask for stale reads while this peer has no quorum
  */
-public record AccessSettings(Set<Identity> operators, boolean plain, Set<String> required, boolean strict) {
+public record AccessSettings(
+        Set<Identity> operators, boolean plain, Set<String> required, boolean strict, boolean readOnlyMode) {
     /** The default settings. */
     public static final AccessSettings DEFAULT = new AccessSettings(Set.of(), false, Set.of());
 
@@ -23,7 +25,7 @@ public record AccessSettings(Set<Identity> operators, boolean plain, Set<String>
     }
 
     public AccessSettings(Set<Identity> operators, boolean plain, Set<String> required) {
-        this(operators, plain, required, true);
+        this(operators, plain, required, true, false);
     }
 
     /** Whether a client with these identities meets the authentication requirement. */

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates users by password or token. Accounts are read with a linearizable read, so a removed user cannot log in
- * on any peer.
+ * on any peer. The exception is a read-only connection, which sees the accounts of the same stale state as its reads.
  */
 public final class Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
@@ -163,17 +163,21 @@ public final class Authenticator {
         }
 
         void begin() {
-            ReadStamp newest = new ReadStamp(null, 0, null, true);
-            submit(new ClientRequest.GetData(new ZnodePath(Users.pathOf(user)), newest), this::onAccountRead);
+            boolean stale = connection.isReadOnly();
+            ReadStamp stamp = new ReadStamp(null, 0, null, !stale);
+            submit(
+                    stale ? connection.number() : number,
+                    new ClientRequest.GetData(new ZnodePath(Users.pathOf(user)), stamp),
+                    this::onAccountRead);
         }
 
-        private void submit(ClientRequest request, Consumer<ServerReply> answered) {
+        private void submit(long sender, ClientRequest request, Consumer<ServerReply> answered) {
             ReplyHandle handle = (reply, applied) -> connection.outbox().add(() -> {
-                mailbox.internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
+                mailbox.internal(new ReplicaInput.ResponsesSent(sender, ResponseSize.counted(reply)));
                 answered.accept(reply);
             });
             if (!mailbox.client(
-                    new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, List.of(Identity.SUPER)))) {
+                    new ReplicaInput.Requested(sender, handle, request, NO_PASSWORD, List.of(Identity.SUPER)))) {
                 then.accept(AuthErrors.busy());
             }
         }
@@ -184,7 +188,7 @@ public final class Authenticator {
             } else if (usersEnabled) {
                 check(reply);
             } else {
-                submit(new ClientRequest.ListSettings(), settings -> {
+                submit(number, new ClientRequest.ListSettings(), settings -> {
                     usersEnabled = settings instanceof ServerReply.Settings known && hasUsers(known);
                     if (usersEnabled) {
                         check(reply);

@@ -32,6 +32,11 @@ public interface FrontConnection {
     /** The client's authentication state. */
     Identities identities();
 
+    /** Whether the replica has made this connection read-only, which it then stays. */
+    default boolean isReadOnly() {
+        return false;
+    }
+
     /** Collects the replica's output for this connection. */
     Outbox outbox();
 

@@ -1,14 +1,12 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.memory.FairShare;
-import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,13 +58,9 @@ public final class RequestBudget {
         return borrowed.get();
     }
 
-    /**
-     * Creates a new connection's share of the budget.
-     *
-     * @param close closes the connection with a reason; called on the channel's event loop
-     */
-    public ConnectionShare open(Channel channel, Consumer<String> close) {
-        ConnectionShare account = new ConnectionShare(channel, close);
+    /** Creates a new connection's share of the budget. */
+    public ConnectionShare open(OutputMeter output) {
+        ConnectionShare account = new ConnectionShare(output);
         open.add(account);
         return account;
     }
@@ -96,9 +90,8 @@ public final class RequestBudget {
         if (now - before < SWEEP_NANOS || !sweptNanos.compareAndSet(before, now)) {
             return;
         }
-        boolean continues = now - before < STALL.toNanos() / 2;
         List<ConnectionShare> stalled =
-                open.stream().filter(each -> each.isStalled(now, continues)).toList();
+                open.stream().filter(ConnectionShare::isStalled).toList();
         if (stalled.stream().mapToLong(each -> each.credit).sum() >= max / 4) {
             stalled.stream().max(Comparator.comparingLong(each -> each.credit)).ifPresent(ConnectionShare::evict);
         }
@@ -106,8 +99,7 @@ public final class RequestBudget {
 
     /** One connection's share of the budget. Confined to its event loop. */
     public final class ConnectionShare {
-        private final Channel channel;
-        private final Consumer<String> close;
+        private final OutputMeter output;
 
         /** The estimated memory of the connection's pending requests, in bytes. */
         private long held;
@@ -121,17 +113,10 @@ public final class RequestBudget {
         /** The bytes borrowed from the budget. Also read by {@link RequestBudget#closeStalledBorrower}. */
         private volatile long credit;
 
-        /**
-         * When a stall check last found this connection healthy, which means that its client was reading or that it
-         * held little of the budget.
-         */
-        private volatile long healthyNanos = nanoTime.getAsLong();
-
         private boolean closed;
 
-        private ConnectionShare(Channel channel, Consumer<String> close) {
-            this.channel = channel;
-            this.close = close;
+        private ConnectionShare(OutputMeter output) {
+            this.output = output;
         }
 
         /**
@@ -218,26 +203,14 @@ public final class RequestBudget {
             return () -> borrowed.addAndGet(-dropped);
         }
 
-        /**
-         * Whether this connection has held much of the budget for {@link RequestBudget#STALL} while its client read
-         * nothing.
-         *
-         * @param continues whether the previous check was recent. If it was not, the client may have read in between,
-         *     so the stall timer restarts
-         */
-        private boolean isStalled(long now, boolean continues) {
-            if (!continues || credit <= FairShare.reserveEligibleMax(max) || channel.isWritable()) {
-                healthyNanos = now;
-            }
-            return now - healthyNanos >= STALL.toNanos();
+        private boolean isStalled() {
+            return credit > FairShare.reserveEligibleMax(max) && output.isStalledFor(STALL);
         }
 
         private void evict() {
             open.remove(this);
-            channel.eventLoop()
-                    .execute(() ->
-                            close.accept("this client does not read its replies, and other clients need the memory"
-                                    + " that its requests hold"));
+            output.evict(
+                    "the client does not read its replies, and other clients need the memory that its requests hold");
         }
     }
 }

@@ -1,20 +1,14 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.memory.MemoryBudgets;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
+import java.net.SocketAddress;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
@@ -31,32 +25,17 @@ public final class UnreadResponses {
      */
     private static final int STEP_BYTES = 4 << 10;
 
-    /**
-     * How often a connection's backlog is sampled. Sampling is needed because Netty does not report write progress on a
-     * socket.
-     */
-    static final long SAMPLE_MILLIS = 100;
-
-    /** The memory that a queued frame needs besides its content: its objects, and the smallest pooled buffer. */
-    private static final int FRAME_OVERHEAD_BYTES = 512;
-
-    /**
-     * The backlog overhead above which a connection with a full socket switches to unpooled buffers ({@link
-     * BacklogBuffers}). The overhead is the backlog's memory minus the bytes in Netty's outbound buffer. It takes a few
-     * dozen frames to reach this limit, so a backlog of a few large responses stays pooled.
-     */
-    private static final int POOLED_BYTES_MAX = 16 << 10;
-
     private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(UnreadResponses.class), Level.WARN);
     private final long max;
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong evictions = new AtomicLong();
 
     /** A logical clock that timestamps each connection's last observed read progress. */
     private final AtomicLong sequence = new AtomicLong();
 
-    private final Set<Meter> backlogged = ConcurrentHashMap.newKeySet();
+    private final Set<Account> backlogged = ConcurrentHashMap.newKeySet();
 
-    UnreadResponses(long max) {
+    public UnreadResponses(long max) {
         this.max = max;
     }
 
@@ -71,19 +50,9 @@ public final class UnreadResponses {
         return bytes.get();
     }
 
-    /** The memory of the frames that Netty has not written to the socket yet. */
-    public static long pendingIn(Channel channel) {
-        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer(); // null once the channel is closed
-        return pending == null ? 0 : pending.totalPendingWriteBytes() + (long) pending.size() * FRAME_OVERHEAD_BYTES;
-    }
-
-    /**
-     * Starts counting the channel's unread output against the limit.
-     *
-     * @param backlog supplies the memory of all unsent output of the channel; called on the channel's event loop
-     */
-    public void monitor(Channel channel, LongSupplier backlog) {
-        channel.pipeline().addFirst(new Meter(channel, backlog));
+    /** The number of connections that were closed because their clients read too slowly, for any budget. */
+    public long evictions() {
+        return evictions.get();
     }
 
     /**
@@ -93,106 +62,41 @@ public final class UnreadResponses {
     private synchronized void evictUntilWithinLimit() {
         while (bytes.get() > max && backlogged.size() > 1) {
             backlogged.stream()
-                    .min(Comparator.comparingLong(meter -> meter.lastRead))
-                    .ifPresent(Meter::evict);
+                    .min(Comparator.comparingLong(account -> account.lastRead))
+                    .ifPresent(Account::evictForTotal);
         }
     }
 
-    private final class Meter extends ChannelDuplexHandler {
-        private final Channel channel;
-        private final LongSupplier backlog;
-        private final ByteBufAllocator pool;
-
-        /**
-         * The bytes that this connection currently counts against the limit. Changed under this object's lock, because
-         * another event loop may evict the connection.
-         */
+    /** One connection's part of the total. Only its event loop charges it, but any may close it. */
+    final class Account {
+        private final Consumer<String> evict;
+        private final @Nullable SocketAddress client;
         private volatile long charged;
-
-        private boolean ended;
         private volatile long lastRead;
-        private boolean sampling;
+        private boolean closed;
 
-        /**
-         * The identity hash of the first queued frame when the backlog was last sampled. If a different frame is first
-         * at the next sample, the client is reading.
-         */
-        private int headIdentity;
-
-        /** How many bytes of the first queued frame had been sent when the backlog was last sampled. */
-        private long headProgress;
-
-        Meter(Channel channel, LongSupplier backlog) {
-            this.channel = channel;
-            this.backlog = backlog;
-            this.pool = channel.alloc();
+        Account(Consumer<String> evict, @Nullable SocketAddress client) {
+            this.evict = evict;
+            this.client = client;
         }
 
-        @Override
-        public void flush(ChannelHandlerContext context) {
-            context.flush();
-            sample();
+        void progressed() {
+            lastRead = sequence.incrementAndGet();
         }
 
-        /** Also samples after reads, because a read may produce error responses that RSocket queues without a flush. */
-        @Override
-        public void channelReadComplete(ChannelHandlerContext context) {
-            context.fireChannelReadComplete();
-            sample();
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            end();
-            context.fireChannelInactive();
-        }
-
-        private void sample() {
-            ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-            long now = pending == null || pending.isEmpty() ? 0 : backlog.getAsLong() / STEP_BYTES * STEP_BYTES;
+        void charge(long backlog) {
             long before = charged;
-            if (pending != null && now > 0) {
-                noteProgress(pending, before == 0);
-                sampleLater();
-                if (now - pending.totalPendingWriteBytes() > POOLED_BYTES_MAX) {
-                    channel.config().setAllocator(BacklogBuffers.UNPOOLED);
-                }
-            } else if (before > 0) {
-                channel.config().setAllocator(pool);
-            }
+            long now = backlog / STEP_BYTES * STEP_BYTES;
             if (now != before) {
-                charge(now);
+                set(now);
             }
             if (now > before && bytes.get() > max) {
                 evictUntilWithinLimit();
             }
         }
 
-        private void noteProgress(ChannelOutboundBuffer pending, boolean backlogBegins) {
-            int identity = System.identityHashCode(pending.current());
-            if (backlogBegins || identity != headIdentity || pending.currentProgress() != headProgress) {
-                headIdentity = identity;
-                headProgress = pending.currentProgress();
-                lastRead = sequence.incrementAndGet();
-            }
-        }
-
-        private void sampleLater() {
-            if (!sampling) {
-                sampling = true;
-                Future<?> unused = channel.eventLoop()
-                        .schedule(
-                                () -> {
-                                    sampling = false;
-                                    sample();
-                                },
-                                SAMPLE_MILLIS,
-                                TimeUnit.MILLISECONDS);
-            }
-        }
-
-        private synchronized void charge(long now) {
-            if (ended) {
+        private synchronized void set(long now) {
+            if (closed) {
                 return;
             }
             bytes.addAndGet(now - charged);
@@ -204,22 +108,20 @@ public final class UnreadResponses {
             }
         }
 
-        private synchronized void end() {
-            charge(0);
-            ended = true;
+        synchronized void close() {
+            set(0);
+            closed = true;
         }
 
-        /**
-         * Closes the connection; may run on any event loop. The client is sent no reason, because that message would
-         * queue behind the unread output.
-         */
-        private void evict() {
-            log.log("Closing the connection of " + channel.remoteAddress() + ": the client has not read " + charged
+        void evicted(String reason) {
+            log.log("Closing the connection of " + client + ": " + reason);
+            evictions.incrementAndGet();
+            close();
+        }
+
+        private void evictForTotal() {
+            evict.accept("the client has not read " + charged
                     + " bytes, and the unread responses of all clients exceed " + max + " bytes");
-            end();
-            channel.eventLoop().execute(() -> {
-                ChannelFuture unused = channel.close();
-            });
         }
     }
 }

@@ -23,6 +23,8 @@ public final class ScrubSchedule {
     /** Limits that pause. A step also seems long if the whole process was paused during it. */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
+    private static final long LAST_CHECK_NANOS = Duration.ofMillis(500).toNanos();
+
     private static final long FILE_CHECK_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
@@ -71,6 +73,24 @@ public final class ScrubSchedule {
         scheduleNextRun();
     }
 
+    /**
+     * Looks for damage once more before the peer stops, while the state in memory can still replace the file. A large
+     * file is checked only in part, which finds one that was overwritten or truncated.
+     */
+    public void checkBeforeStop(StateStore inUse) throws IOException {
+        checkForDeletion(inUse);
+        if (isEnabled()) {
+            long endNanos = System.nanoTime() + LAST_CHECK_NANOS;
+            scrubber.verifyRows(inUse, () -> System.nanoTime() - endNanos < 0);
+        }
+    }
+
+    private static void checkForDeletion(StateStore inUse) throws IOException {
+        if (inUse.isDeleted()) {
+            inUse.reportDamage("it has been deleted; exclude the data directory from cleanup jobs");
+        }
+    }
+
     private boolean isEnabled() {
         return !settings.interval().isZero();
     }
@@ -87,9 +107,7 @@ public final class ScrubSchedule {
         if (now - fileCheckAtNanos >= 0) {
             fileCheckAtNanos = now + FILE_CHECK_NANOS;
             passDue |= isEnabled() && scrubber.findVanishedFiles();
-            if (inUse.isDeleted()) {
-                inUse.reportDamage("it has been deleted; exclude the data directory from cleanup jobs");
-            }
+            checkForDeletion(inUse);
         }
         if (isEnabled() && (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass())) {
             passDue &= scrubber.isInPass();

@@ -223,6 +223,20 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         }
     }
 
+    /**
+     * Runs a task that looks for damage. The result completes once the replica has been told of the rewrite, if the task
+     * or any earlier reader has found some.
+     */
+    public CompletableFuture<Void> lookForDamage(StoreTask check) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        execute((inUse, ignored) -> {
+            check.run(store, files);
+            store.repairStep();
+            done.complete(null);
+        });
+        return done;
+    }
+
     /** Applies the queued changes, writes a checkpoint and closes the store. */
     public CompletableFuture<Void> stop() {
         stopping = true;
@@ -374,6 +388,12 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                     commit();
                 }
                 closing.recreateIfDeleted();
+                if (store.isDamaged()) {
+                    LOG.error(
+                            "Stopping although the damaged state file {} has not been replaced. The next start needs"
+                                    + " the journal, another peer or a backup to repair it",
+                            closing.fileName());
+                }
             }
         }
     }

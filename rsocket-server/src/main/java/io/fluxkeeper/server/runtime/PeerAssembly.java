@@ -184,7 +184,8 @@ public final class PeerAssembly implements PeerComponents {
                 new PeerAccess(
                         config.access().isRestricted(),
                         isPeerPortExposed(config),
-                        config.access().strict()));
+                        config.access().strict(),
+                        config.access().readOnlyMode()));
         watchBudget = new WatchBudget(clientLimits(config).watchBytesMax(), new AtomicLong()::addAndGet);
         Replica replica = new Replica(
                 replicaConfig,
@@ -370,7 +371,8 @@ public final class PeerAssembly implements PeerComponents {
                 timing.initTicks(),
                 timing.diskStallTicks(),
                 Math.max(defaults.stateTransferTicksMax(), timing.initTicks()),
-                Math.min(defaults.handOverTicksMax(), timing.ticksOf(config.shutdownTimeout())));
+                Math.min(defaults.handOverTicksMax(), timing.ticksOf(config.shutdownTimeout())),
+                timing.syncTicksMin());
     }
 
     private static PaxosTiming paxosTiming(ServerConfig config) {
@@ -383,7 +385,8 @@ public final class PeerAssembly implements PeerComponents {
                 timing.initTicks(),
                 timing.diskStallTicks(),
                 Math.max(defaults.stateTransferTicksMax(), timing.initTicks()),
-                Math.min(defaults.handOverTicksMax(), timing.ticksOf(config.shutdownTimeout())));
+                Math.min(defaults.handOverTicksMax(), timing.ticksOf(config.shutdownTimeout())),
+                timing.syncTicksMin());
     }
 
     private static PeerFrameCodec frames(Algorithm consensus) {

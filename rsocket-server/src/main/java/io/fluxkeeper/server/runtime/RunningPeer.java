@@ -53,6 +53,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunningPeer implements ReplicaListener {
     private static final Logger LOG = LoggerFactory.getLogger(FluxkeeperServer.class);
+
+    /** The check of the state file may take this fraction of the shutdown timeout: one fifth. */
+    private static final int LAST_CHECK_SHARE = 5;
+
     private static final long FIRST_TRANSACTION_MILLIS_MAX = 3_000;
 
     private final ServerConfig config;
@@ -95,6 +100,9 @@ public final class RunningPeer implements ReplicaListener {
     private volatile @Nullable Addresses addresses;
     /** The replica's mailbox, or null until the replica loop runs. Written by the starting thread. */
     private volatile @Nullable ReplicaMailbox mailbox;
+
+    /** Checks the state file before a graceful stop. Written by the starting thread. */
+    private volatile Supplier<CompletableFuture<Void>> lastCheck = () -> CompletableFuture.completedFuture(null);
 
     /** Counts the synchronisations with a leader, by mode. Incremented by the replica thread, read by any thread. */
     private final Map<Effect.SyncMode, LongAdder> synchronisations = new EnumMap<>(Effect.SyncMode.class);
@@ -199,7 +207,10 @@ public final class RunningPeer implements ReplicaListener {
         BlobThread values = new BlobThread(opened.values(), inputs, meters, this::failed);
         values.start();
         closeLater(crash -> values.stop());
-        new ScrubSchedule(store, opened.values(), config.store().scrub(), meters).start();
+        ScrubSchedule scrub =
+                new ScrubSchedule(store, opened.values(), config.store().scrub(), meters);
+        scrub.start();
+        lastCheck = () -> store.lookForDamage((inUse, files) -> scrub.checkBeforeStop(inUse));
         replicaThread.start();
         closeLater(crash -> {
             loop.stop();
@@ -317,9 +328,12 @@ public final class RunningPeer implements ReplicaListener {
         }
         LOG.info("peer {}: stopping", config.id());
         healthState.stopping();
-        inputs.internal(new ReplicaInput.ShutDown());
-        CompletableFuture<Void> unused = readyToStop
-                .copy()
+        // The replica delays the stop for a rewrite of the state file, but only for one that it knows of.
+        CompletableFuture<Void> told = lastCheck
+                .get()
+                .completeOnTimeout(null, config.shutdownTimeout().toMillis() / LAST_CHECK_SHARE, TimeUnit.MILLISECONDS)
+                .thenRun(() -> inputs.internal(new ReplicaInput.ShutDown()));
+        CompletableFuture<Void> unused = CompletableFuture.allOf(told, readyToStop)
                 .completeOnTimeout(null, config.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .thenRun(() -> end(false));
     }
@@ -502,7 +516,7 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     @Override
-    public void limitReached(String message) {
+    public void warn(String message) {
         LOG.warn("peer {}: {}", config.id(), message);
     }
 

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.watch.WatchedEvent;
+import io.fluxkeeper.server.front.OutputMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -54,7 +55,7 @@ final class EventQueue implements UnsentEvents.Backlog {
     private final Channel channel;
     private final UnsentEvents unsent;
     private final Runnable responsesWritten;
-    private final Runnable tooSlow;
+    private final OutputMeter meter;
     private final ArrayDeque<QueueItem> entries = new ArrayDeque<>(1);
 
     /** The queued events that have been charged to the memory limit of {@link UnsentEvents}, oldest first. */
@@ -74,13 +75,12 @@ final class EventQueue implements UnsentEvents.Backlog {
      * Creates the queue of one connection.
      *
      * @param responsesWritten called when queued responses have been passed to the channel
-     * @param tooSlow closes the connection
      */
-    EventQueue(Channel channel, UnsentEvents unsent, Runnable responsesWritten, Runnable tooSlow) {
+    EventQueue(Channel channel, UnsentEvents unsent, Runnable responsesWritten, OutputMeter meter) {
         this.channel = channel;
         this.unsent = unsent;
         this.responsesWritten = responsesWritten;
-        this.tooSlow = tooSlow;
+        this.meter = meter;
         ChannelFuture unused = channel.closeFuture().addListener(closed -> drainLater());
     }
 
@@ -272,6 +272,7 @@ final class EventQueue implements UnsentEvents.Backlog {
 
     @Override
     public void evict() {
-        channel.eventLoop().execute(tooSlow);
+        meter.evict(
+                "the memory limit for unsent watch events is reached, and this client is the furthest behind in reading watch events");
     }
 }

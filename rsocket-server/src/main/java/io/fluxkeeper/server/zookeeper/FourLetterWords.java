@@ -28,8 +28,8 @@ final class FourLetterWords {
         if (word.equals("ruok")) {
             return "imok";
         } else if (word.equals("isro")) {
-            return status.serving() ? "rw" : "null";
-        } else if (!status.serving()) {
+            return status.serving() ? "rw" : overview.readOnly() ? "ro" : "null";
+        } else if (!overview.answersReads()) {
             return "This ZooKeeper instance is not currently serving requests\n";
         } else if (word.equals("cons") && !overview.mayListClients()) {
             return "cons is not executed because only operators may list clients; use /commands/cons at the admin port.\n";
@@ -59,6 +59,9 @@ final class FourLetterWords {
 
     private void server(boolean withConnections) {
         line("Zookeeper version: " + ZooKeeperStats.version(status) + ", built on " + services.builtOn());
+        if (overview.readOnly()) {
+            line("READ-ONLY mode; serving only read-only clients");
+        }
         if (withConnections) {
             line("Clients:");
             connections(true);

@@ -74,7 +74,7 @@ public final class HttpCommands {
                     return succeeded(command, answer);
                 });
             }
-            case "is_read_only" -> answer.put("read_only", false);
+            case "is_read_only" -> answer.put("read_only", overview.readOnly());
             default -> {} // ruok has no fields: any response means success
         }
         return Mono.just(succeeded(command, answer));
@@ -101,7 +101,7 @@ public final class HttpCommands {
         stats.put("num_alive_client_connections", services.connections().size());
         stats.put("uptime", services.uptimeMillis());
         answer.put("version", ZooKeeperStats.version(status) + ", built on " + services.builtOn());
-        answer.put("read_only", false);
+        answer.put("read_only", overview.readOnly());
         answer.put("server_stats", stats);
         answer.put("node_count", status.znodes());
     }

@@ -150,7 +150,7 @@ final class ProvisionalSession {
         heldDisconnect = null;
         if (disconnect != null) {
             disconnect.run();
-            if (session == null || front.access().admits(connection.identityList())) {
+            if (session == null || connection.isReadOnly() || front.access().admits(connection.identityList())) {
                 resolve();
             } else {
                 close(session);

@@ -62,21 +62,22 @@ final class ReplyEncoder {
      *
      * @param withReadOnly whether the request had the readOnly flag; the client expects the flag back only in that case
      */
-    ByteBuf connected(ServerReply.SessionOpened opened, boolean withReadOnly) {
-        return connected(opened.timeoutMillis(), opened.session().value(), opened.password(), withReadOnly);
+    ByteBuf connected(ServerReply.SessionOpened opened, boolean withReadOnly, boolean readOnly) {
+        return connected(opened.timeoutMillis(), opened.session().value(), opened.password(), withReadOnly, readOnly);
     }
 
     /** The response for an unknown session or a wrong session password. */
     ByteBuf notConnected(boolean withReadOnly) {
-        return connected(0, 0, new byte[PASSWORD_BYTES], withReadOnly);
+        return connected(0, 0, new byte[PASSWORD_BYTES], withReadOnly, false);
     }
 
-    private ByteBuf connected(int timeoutMillis, long session, byte[] password, boolean withReadOnly) {
+    private ByteBuf connected(
+            int timeoutMillis, long session, byte[] password, boolean withReadOnly, boolean readOnly) {
         ByteBuf out = begin();
         out.writeInt(0).writeInt(timeoutMillis).writeLong(session);
         writeBytes(out, password);
         if (withReadOnly) {
-            out.writeBoolean(false);
+            out.writeBoolean(readOnly);
         }
         return end(out);
     }
@@ -127,7 +128,8 @@ final class ReplyEncoder {
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
         if (reply instanceof Refused refused
                 && requested.operation() == OpCode.MULTI
-                && refused.code() != ErrorCode.MALFORMED) {
+                && refused.code() != ErrorCode.MALFORMED
+                && refused.code() != ErrorCode.READ_ONLY) {
             out.writeInt(0);
             writeRefusedMulti(out, requested, refused);
         } else if (reply instanceof Refused refused) {
@@ -291,6 +293,7 @@ final class ReplyEncoder {
             case NOT_EMPTY -> -111;
             case SESSION_EXPIRED -> -112;
             case INVALID_ACL -> -114;
+            case READ_ONLY -> -119;
             case QUOTA_EXCEEDED -> -125;
             // Clients before 3.7 do not know QuotaExceeded, and throw a NullPointerException for an unknown code.
             case TOO_MANY_EPHEMERALS, TREE_FULL, LIMIT_REACHED, REPLY_TOO_LARGE -> -8;

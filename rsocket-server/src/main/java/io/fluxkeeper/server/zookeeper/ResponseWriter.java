@@ -6,12 +6,12 @@ import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.Outbox;
+import io.fluxkeeper.server.front.OutputMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelOutboundBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
@@ -30,6 +30,7 @@ final class ResponseWriter {
     private final long connection;
     private final Channel channel;
     private final ZooKeeperServices services;
+    private final OutputMeter meter;
     private final Outbox outbox;
     private final Runnable whenDrained;
 
@@ -49,16 +50,16 @@ final class ResponseWriter {
      *
      * @param whenDrained called when pending output has been sent, so that the connection can resume reading requests
      *     if it had paused
-     * @param tooSlow closes the connection when the client has too many unread events
      */
     ResponseWriter(
             long connection,
             Channel channel,
+            OutputMeter meter,
             ZooKeeperServices services,
             Outbox outbox,
-            Runnable whenDrained,
-            Runnable tooSlow) {
-        this.events = new EventQueue(channel, services.unsentEvents(), whenDrained, tooSlow);
+            Runnable whenDrained) {
+        this.events = new EventQueue(channel, services.unsentEvents(), whenDrained, meter);
+        this.meter = meter;
         this.connection = connection;
         this.channel = channel;
         this.services = services;
@@ -69,12 +70,7 @@ final class ResponseWriter {
     /** Whether the client has so many unread responses that its requests must be paused. */
     boolean isCongested() {
         return (!channel.isWritable() || !events.isEmpty())
-                && pending() + events.responseBytes() - largeResponseBytes > SMALL_BYTES_MAX;
-    }
-
-    private long pending() {
-        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer(); // null once the channel is closed
-        return pending == null ? 0 : pending.totalPendingWriteBytes();
+                && meter.pendingBytes() + events.responseBytes() - largeResponseBytes > SMALL_BYTES_MAX;
     }
 
     void answer(ByteBuf frame, ServerReply reply) {

@@ -13,6 +13,7 @@ import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
+import io.fluxkeeper.server.front.OutputMeter;
 import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
@@ -50,6 +51,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      */
     static final int REQUESTS_MAX = 1_000;
 
+    /** The memory that a queued frame needs besides its content: its objects, and the smallest pooled buffer. */
+    private static final int FRAME_OVERHEAD_BYTES = 512;
+
     /** The initial delay before checking again whether there is memory for a request. */
     private static final long CAPACITY_RETRY_MILLIS = 5;
 
@@ -69,6 +73,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final ZooKeeperRequestReader reader;
     private final ReplyEncoder writer;
     private final Outbox outbox;
+    private final OutputMeter meter;
     private final ResponseWriter out;
     private final ReplicaInputQueue lane;
     private final RequestBudget.ConnectionShare budget;
@@ -133,16 +138,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.reader = new ZooKeeperRequestReader(this, identities);
         this.writer = new ReplyEncoder(channel::alloc);
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
-        this.out = new ResponseWriter(
-                number,
-                channel,
-                services,
-                outbox,
-                this::resumeReading,
-                () -> abort(
-                        "the memory limit for unsent watch events is reached, and this client is the furthest behind in reading watch events"));
+        this.meter = OutputMeter.install(
+                channel, FRAME_OVERHEAD_BYTES, services.front().unread());
+        this.out = new ResponseWriter(number, channel, meter, services, outbox, this::resumeReading);
         this.lane = new ReplicaInputQueue(channel.eventLoop(), services.front().mailbox(), this::resumeReading);
-        this.budget = services.front().unanswered().open(channel, this::abort);
+        this.budget = services.front().unanswered().open(meter);
         this.frames = new FrameReader(
                 services.settings().requestBytesMax(),
                 this,
@@ -187,6 +187,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     @Override
     public Identities identities() {
         return identities;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        ServerReply.SessionOpened opened = session;
+        return opened != null && opened.windowMax() == 0;
     }
 
     TrafficStats traffic() {
@@ -280,7 +286,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 seen,
                 timeout,
                 opens ? null : new SessionId(wanted),
-                opens || password == null ? services.front().passwords().next() : password);
+                opens || password == null ? services.front().passwords().next() : password,
+                withReadOnly && frame.readBoolean());
         PendingZooKeeperRequest pending = new PendingZooKeeperRequest(
                 this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
         if (opens && !services.front().access().admits(identities.known())) {
@@ -360,7 +367,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     private void answerFourLetterWord(String word, ServerReply.Overview overview) {
-        if (word.equals("dirs") && overview.status().serving()) {
+        if (word.equals("dirs") && overview.answersReads()) {
             // Keep the connection open while the directory sizes are computed, even if the client half-closes it.
             closing = true;
             services.directorySizes()
@@ -600,7 +607,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (reply instanceof ServerReply.SessionOpened opened) {
             connected = true;
             session = opened;
-            out.answer(writer.connected(opened, withReadOnly), reply);
+            out.answer(writer.connected(opened, withReadOnly, isReadOnly()), reply);
         } else if (reply instanceof ServerReply.Refused refused && refused.code() != ErrorCode.SESSION_EXPIRED) {
             services.warn("disconnected a ZooKeeper client so that it retries. Its connect request failed: "
                     + refused.message());
@@ -625,6 +632,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         LOG.debug("closing the connection from {}: {}", channel.remoteAddress(), reason);
         closing = true;
         out.closeSoon();
+        meter.evictIfDeaf(reason);
     }
 
     void abort(String reason) {

@@ -7,7 +7,6 @@ import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.front.ThrottledLog;
 import io.fluxkeeper.server.front.TimeSlicedReads;
-import io.fluxkeeper.server.front.UnreadResponses;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -98,7 +97,6 @@ public final class ZooKeeperListener {
         }
         ZooKeeperConnection client = new ZooKeeperConnection(channel, services, ticket);
         services.opened(client);
-        services.front().unread().monitor(channel, () -> UnreadResponses.pendingIn(channel));
         connection.addHandlerLast("zookeeper.frames", client.frames()).addHandlerLast("zookeeper.connection", client);
         client.resumeReading();
         Mono.<Void>never().subscribe(connection.disposeSubscriber());

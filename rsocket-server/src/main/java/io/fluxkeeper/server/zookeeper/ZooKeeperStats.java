@@ -38,7 +38,7 @@ final class ZooKeeperStats {
         }
         ServerReply.Overview.QuorumStats quorum = overview.quorum();
         if (!services.settings().standalone()) {
-            figures.put("peer_state", activity(mode) + " - broadcast");
+            figures.put("peer_state", overview.readOnly() ? "looking" : activity(mode) + " - broadcast");
             figures.put("quorum_size", quorum.voters());
         }
         if (mode.equals("leader")) {
@@ -62,6 +62,9 @@ final class ZooKeeperStats {
     }
 
     static String mode(ServerReply.Overview overview, ZooKeeperServices services) {
+        if (overview.readOnly()) {
+            return "read-only";
+        }
         if (services.settings().standalone()) {
             return "standalone";
         }

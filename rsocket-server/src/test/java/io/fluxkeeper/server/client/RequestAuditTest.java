@@ -51,6 +51,7 @@ class RequestAuditTest {
                         Routes.ENSEMBLE_MEMBERS,
                         Routes.SETTINGS_LIST,
                         Routes.PEER_CLIENTS,
-                        Routes.PEER_MEASURE);
+                        Routes.PEER_MEASURE,
+                        Routes.PEER_READ_ONLY);
     }
 }

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.front.ClientLimits;
+import io.fluxkeeper.server.front.UnreadResponses;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -22,8 +23,12 @@ class UnsentBytesTest {
 
     private final List<Boolean> told = new ArrayList<>();
     private final Channel channel = new Channel();
-    private final UnsentBytes unsent =
-            new UnsentBytes(channel, FRAMING_BYTES, ClientLimits.DEFAULT, new UnsentBytes.Watermarks() {
+    private final UnsentBytes unsent = new UnsentBytes(
+            channel,
+            FRAMING_BYTES,
+            ClientLimits.DEFAULT,
+            new UnreadResponses(Long.MAX_VALUE),
+            new UnsentBytes.Watermarks() {
                 @Override
                 public void congested(boolean congested) {
                     told.add(congested);
@@ -68,7 +73,7 @@ class UnsentBytesTest {
             channel.jammed = false;
             channel.unsafe().flush(); // as the event loop does for a writable socket: bypasses all handlers
 
-            assertThat(unsent.unsent()).isZero();
+            assertThat(unsent.meter.backlog()).isZero();
             assertThat(told).hasSize(2 * round).last().isEqualTo(false);
         }
     }

@@ -3,11 +3,14 @@ package io.fluxkeeper.server.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.memory.FairShare;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The rules by which connections share {@link RequestBudget}. */
@@ -16,10 +19,10 @@ class RequestBudgetTest {
 
     private long nanos;
     private final RequestBudget budget = new RequestBudget(MAX, () -> nanos);
-    private final List<String> closed = new ArrayList<>();
+    private final UnreadResponses unread = new UnreadResponses(Long.MAX_VALUE);
 
     private RequestBudget.ConnectionShare connect() {
-        return budget.open(new EmbeddedChannel(), closed::add);
+        return budget.open(OutputMeter.install(new EmbeddedChannel(), 0, unread));
     }
 
     private static void fill(RequestBudget.ConnectionShare connection, int cost) {
@@ -94,19 +97,25 @@ class RequestBudgetTest {
 
     @Test
     void nonReadingConnectionIsClosedAfterStarvingOthersOfBudget() {
-        EmbeddedChannel jammed = new EmbeddedChannel();
-        jammed.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        fill(budget.open(jammed, closed::add), 300);
+        EmbeddedChannel jammed = new EmbeddedChannel() {
+            @Override
+            protected void doWrite(ChannelOutboundBuffer waiting) {}
+        };
+        jammed.freezeTime();
+        fill(budget.open(OutputMeter.install(jammed, 0, unread)), 300);
+        ChannelFuture unused = jammed.writeAndFlush(Unpooled.wrappedBuffer(new byte[100]));
         fill(connect(), 300);
         RequestBudget.ConnectionShare victim = connect();
 
-        for (int second = 0; second <= RequestBudget.STALL.toSeconds(); second++) {
-            assertThat(closed).isEmpty();
+        for (long millis = 0; millis <= RequestBudget.STALL.toMillis(); millis += OutputMeter.SAMPLE_MILLIS) {
+            assertThat(jammed.isOpen()).isTrue();
             assertThat(victim.tryAcquire(2 << 20, false)).isFalse();
+            jammed.advanceTimeBy(OutputMeter.SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
             jammed.runPendingTasks();
-            nanos += Duration.ofSeconds(1).toNanos();
+            nanos += TimeUnit.MILLISECONDS.toNanos(OutputMeter.SAMPLE_MILLIS);
         }
 
-        assertThat(closed).singleElement().asString().contains("does not read");
+        assertThat(jammed.isOpen()).isFalse();
+        assertThat(unread.evictions()).isOne();
     }
 }

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ class UnreadResponsesTest {
     /** A client whose socket accepts only as many frames as the test allows. */
     private static final class Client extends EmbeddedChannel {
         private int mayRead;
+        private OutputMeter meter;
 
         @Override
         protected void doWrite(ChannelOutboundBuffer waiting) {
@@ -43,7 +45,7 @@ class UnreadResponsesTest {
         void read(int frames) {
             mayRead = frames;
             unsafe().flush();
-            advanceTimeBy(UnreadResponses.SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+            advanceTimeBy(OutputMeter.SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
             runPendingTasks();
         }
 
@@ -56,7 +58,7 @@ class UnreadResponsesTest {
     private Client connect() {
         Client client = new Client();
         client.config().setAllocator(pool);
-        unread.monitor(client, () -> UnreadResponses.pendingIn(client));
+        client.meter = OutputMeter.install(client, 512, unread);
         clients.add(client);
         return client;
     }
@@ -122,5 +124,35 @@ class UnreadResponsesTest {
         leaver.finishAndReleaseAll();
 
         assertThat(unread.counted()).isZero();
+    }
+
+    @Test
+    void aClientIsStalledWhileItHasABacklogAndReadsTooLittleOfIt() {
+        Duration threeSamples = Duration.ofMillis(3 * OutputMeter.SAMPLE_MILLIS);
+        Client client = connect();
+        client.send(3, 10);
+        client.send(2, OutputMeter.PROGRESS_BYTES_MIN);
+
+        client.read(1);
+        client.read(1);
+        assertThat(client.meter.isStalledFor(threeSamples)).isFalse();
+        client.read(1);
+        assertThat(client.meter.isStalledFor(threeSamples)).isTrue();
+        client.read(1);
+        assertThat(client.meter.isStalledFor(threeSamples)).isFalse();
+    }
+
+    @Test
+    void aClientWithoutABacklogIsNeverStalled() {
+        Client client = connect();
+        client.send(1, 10);
+        for (int sample = 0; sample < 20; sample++) {
+            client.read(1);
+        }
+
+        client.meter.evictIfDeaf("closing");
+
+        assertThat(client.isClosed()).isFalse();
+        assertThat(unread.evictions()).isZero();
     }
 }

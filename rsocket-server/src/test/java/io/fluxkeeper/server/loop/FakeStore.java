@@ -11,6 +11,8 @@ import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -77,6 +79,24 @@ public final class FakeStore implements StateStore, StateStores {
     @Override
     public Pin pin() {
         throw new AssertionError("nobody pins here");
+    }
+
+    @Override
+    public Pin pinOnDisk() {
+        return new Pin() {
+            @Override
+            public StateMeta meta() {
+                return new StateMeta(Zxid.ZERO, 0, 0);
+            }
+
+            @Override
+            public Iterator<StateChunk> chunks(int chunkBytes) {
+                return Collections.emptyIterator();
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Override

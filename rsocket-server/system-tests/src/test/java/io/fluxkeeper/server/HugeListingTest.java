@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * before and during the listing.
  */
 @Timeout(600)
+@Tag("slow")
 class HugeListingTest {
     private static final int CHILDREN = Integer.getInteger("listing.children", 50_000);
     private static final String HEAP = System.getProperty("listing.heap", "24m");

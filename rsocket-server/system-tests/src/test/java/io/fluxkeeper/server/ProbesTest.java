@@ -22,11 +22,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Probes real peers the way Kubernetes does. For a longer run, use {@code -Dprobes.elections=500}. */
 @Timeout(1_800)
+@Tag("slow")
 class ProbesTest {
     private static final int ELECTIONS = Integer.getInteger("probes.elections", 20);
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -24,10 +24,12 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a peer that admits only authenticated users and operators, with one user configured as an operator. */
+@Tag("slow")
 class RequiredAccessTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

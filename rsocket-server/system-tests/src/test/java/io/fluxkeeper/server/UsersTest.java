@@ -36,10 +36,12 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests users through both ports: who may add them, how they authenticate, and what revokes their access. */
+@Tag("slow")
 class UsersTest {
     private static final Identity ANNA = new Identity("user", "anna");
     private static final List<Acl> ANNAS = List.of(new Acl(Acl.ALL, ANNA));

@@ -882,6 +882,18 @@ public sealed interface ClientRequest {
         }
     }
 
+    /**
+     * {@code peer.readonly}: makes this connection read-only for the rest of its life. Only a peer in read-only mode
+     * accepts the request. It then answers reads from its stale state, and closes the connection when that state
+     * changes or a quorum is back.
+     */
+    record BeginReadOnly() implements PeerRequest {
+        @Override
+        public boolean needsNoOperator() {
+            return true;
+        }
+    }
+
     /** {@code peer.measure}: returns this peer's recent journal write latency and its free disk space. */
     record MeasurePeer() implements PeerRequest {
         @Override

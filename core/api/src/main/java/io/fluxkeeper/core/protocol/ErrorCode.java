@@ -91,6 +91,8 @@ public enum ErrorCode {
     OTHER_HISTORY(0x346, Next.NOT_APPLIED),
     /** The write would exceed a quota on znodes or bytes. The message names the path that has the quota. For a full queue, {@code expected} is its capacity. */
     QUOTA_EXCEEDED(0x347, Next.NOT_APPLIED),
+    /** The connection is read-only: it accepts only local reads and watches. */
+    READ_ONLY(0x348, Next.NOT_APPLIED),
     /** An internal server error occurred; nothing was applied. */
     SYSTEM_ERROR(0x350, Next.NOT_APPLIED);
 

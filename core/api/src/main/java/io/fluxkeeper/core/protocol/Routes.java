@@ -106,6 +106,8 @@ public final class Routes {
             response("peer.clients", ClientRequest.ListClients.class, ServerReply.Clients.class);
     public static final Route<ClientRequest.MeasurePeer, ServerReply.Measured> PEER_MEASURE =
             response("peer.measure", ClientRequest.MeasurePeer.class, ServerReply.Measured.class);
+    public static final Route<ClientRequest.BeginReadOnly, ServerReply.Synced> PEER_READ_ONLY =
+            response("peer.readonly", ClientRequest.BeginReadOnly.class, ServerReply.Synced.class);
     public static final Route<ClientRequest.HandOver, ServerReply.HandedOver> ENSEMBLE_HAND_OVER =
             response("ensemble.handover", ClientRequest.HandOver.class, ServerReply.HandedOver.class);
     public static final Route<ClientRequest.Relay, ServerReply.Relayed> PEER_RELAY =
@@ -145,7 +147,8 @@ public final class Routes {
             PEER_CLIENTS,
             PEER_MEASURE,
             ENSEMBLE_HAND_OVER,
-            PEER_RELAY);
+            PEER_RELAY,
+            PEER_READ_ONLY);
 
     private static final Map<String, Route<?, ?>> BY_NAME =
             ALL.stream().collect(Collectors.toUnmodifiableMap(Route::name, Function.identity()));

@@ -299,6 +299,7 @@ public sealed interface ServerReply {
      * @param timeoutMillisMin the minimum session timeout for ZooKeeper clients
      * @param timeoutMillisMax the maximum session timeout for ZooKeeper clients
      * @param mayListClients whether the requesting client may see the connections of other clients
+     * @param readOnly whether this peer is in read-only mode
      */
     record Overview(
             Zxid zxid,
@@ -311,7 +312,8 @@ public sealed interface ServerReply {
             int timeoutMillisMax,
             boolean mayListClients,
             QuorumStats quorum,
-            WatchStats dataWatches)
+            WatchStats dataWatches,
+            boolean readOnly)
             implements ForZooKeeper {
 
         /**
@@ -352,6 +354,38 @@ public sealed interface ServerReply {
                     false,
                     new QuorumStats(0, false, followers, 0, 0),
                     new WatchStats(0, 0, 0));
+        }
+
+        public Overview(
+                Zxid zxid,
+                Status status,
+                int sessions,
+                int ephemerals,
+                long treeBytes,
+                int followers,
+                int timeoutMillisMin,
+                int timeoutMillisMax,
+                boolean mayListClients,
+                QuorumStats quorum,
+                WatchStats dataWatches) {
+            this(
+                    zxid,
+                    status,
+                    sessions,
+                    ephemerals,
+                    treeBytes,
+                    followers,
+                    timeoutMillisMin,
+                    timeoutMillisMax,
+                    mayListClients,
+                    quorum,
+                    dataWatches,
+                    false);
+        }
+
+        /** Whether this peer answers any reads, if only in read-only mode. */
+        public boolean answersReads() {
+            return status.serving() || readOnly;
         }
 
         @Override

@@ -167,6 +167,7 @@ class ApiCodecTest {
                 new ClientRequest.ListClients(null, null),
                 new ClientRequest.ListClients(Long.MAX_VALUE, 7),
                 new ClientRequest.MeasurePeer(),
+                new ClientRequest.BeginReadOnly(),
                 new ClientRequest.HandOver(null),
                 new ClientRequest.Relay(new PeerId(2), "peer.clients", 5L, null),
                 new ClientRequest.HandOver(new PeerId(3)));

@@ -75,7 +75,8 @@ class CompactCodecTest {
                         Routes.SETTINGS_LIST,
                         Routes.SETTINGS_CHANGE,
                         Routes.PEER_CLIENTS,
-                        Routes.PEER_MEASURE);
+                        Routes.PEER_MEASURE,
+                        Routes.PEER_READ_ONLY);
     }
 
     @ParameterizedTest

@@ -298,7 +298,7 @@ final class PaxosFollowing implements PaxosRole {
 
     @Override
     public void tick() {
-        if (peer.now() - heardAt > peer.timing.syncTicks()) {
+        if (peer.leaderTimeout().expired(leader, heardAt, peer.now())) {
             peer.startElection("heartbeat timeout: no message from leader " + leader);
         } else if (phase == Phase.RESTING) {
             if (peer.now() >= backoffUntil) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.health.LeaderTimeout;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
@@ -61,7 +62,12 @@ final class PaxosPeer extends LinkedPeer {
             RecoveredLog recovered,
             Bootstrap bootstrap,
             RandomGenerator random) {
-        super(ensemble, bootstrap, recovered, RECOVERY_TIMEOUTS * timing.initTicks());
+        super(
+                ensemble,
+                bootstrap,
+                recovered,
+                RECOVERY_TIMEOUTS * timing.initTicks(),
+                new LeaderTimeout(timing.syncTicksMin(), timing.syncTicks()));
         this.timing = timing;
         this.limits = limits;
         this.random = random;

@@ -14,6 +14,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
  * @param stateTransferTicksMax how long a snapshot transfer may go without progress
  * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
+ * @param syncTicksMin a follower's heartbeat timeout while its leaders have been punctual
  */
 public record PaxosTiming(
         int pingTicks,
@@ -22,9 +23,10 @@ public record PaxosTiming(
         int initTicks,
         int diskStallTicks,
         int stateTransferTicksMax,
-        int handOverTicksMax) {
+        int handOverTicksMax,
+        int syncTicksMin) {
     /** The defaults, for ticks of 50 ms. */
-    public static final PaxosTiming DEFAULT = new PaxosTiming(4, 4, 30, 60, 60, 12_000, 60);
+    public static final PaxosTiming DEFAULT = new PaxosTiming(4, 4, 30, 60, 60, 12_000, 60, 15);
 
     public PaxosTiming {
         Require.that(pingTicks >= 1, "pingTicks (%d) must be at least 1", pingTicks);
@@ -42,6 +44,30 @@ public record PaxosTiming(
                 stateTransferTicksMax,
                 initTicks);
         Require.that(handOverTicksMax >= 1, "handOverTicksMax (%d) must be at least 1", handOverTicksMax);
+        Require.that(
+                syncTicksMin > 2 * pingTicks && syncTicksMin <= syncTicks,
+                "syncTicksMin (%d) must be more than twice pingTicks, and at most syncTicks",
+                syncTicksMin);
+    }
+
+    /** Creates a timing whose heartbeat timeout is fixed. */
+    public PaxosTiming(
+            int pingTicks,
+            int electionTicks,
+            int syncTicks,
+            int initTicks,
+            int diskStallTicks,
+            int stateTransferTicksMax,
+            int handOverTicksMax) {
+        this(
+                pingTicks,
+                electionTicks,
+                syncTicks,
+                initTicks,
+                diskStallTicks,
+                stateTransferTicksMax,
+                handOverTicksMax,
+                syncTicks);
     }
 
     LeaderTiming ofLeader() {

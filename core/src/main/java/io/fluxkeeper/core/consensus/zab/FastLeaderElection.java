@@ -295,11 +295,13 @@ final class FastLeaderElection implements ZabRole {
 
     /**
      * Returns the connected voters. The result excludes observers and a leader that was just removed from the ensemble:
-     * they never vote, so the election must not wait for them.
+     * they never vote, so the election must not wait for them. Nor does it wait for a leader that has fallen silent.
      */
     private Set<PeerId> reachableVoters() {
         Set<PeerId> reachable = new TreeSet<>(peer.linked());
-        reachable.removeIf(id -> !peer.bootstrap.isVoter(id) || !peer.voterTracker.isVoter(id));
+        reachable.removeIf(id -> !peer.bootstrap.isVoter(id)
+                || !peer.voterTracker.isVoter(id)
+                || peer.leaderTimeout().suspects(id));
         return reachable;
     }
 

@@ -471,7 +471,7 @@ final class ZabFollowing implements ZabRole {
             if (peer.now() >= backoffUntil) {
                 abandonLeader(backoffReason);
             }
-        } else if (isSynced() && peer.now() - heardAt > peer.timing.syncTicks()) {
+        } else if (isSynced() && peer.leaderTimeout().expired(leader, heardAt, peer.now())) {
             peer.startElection("heartbeat timeout: no message from leader " + leader);
         } else if (!isSynced() && synchronization.isOverdue(progressAt)) {
             abandonLeader("timed out synchronizing with leader " + leader + " in phase " + phase);

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.health.LeaderTimeout;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
@@ -84,7 +85,8 @@ final class ZabPeer extends LinkedPeer {
                 ensemble,
                 new Bootstrap(ensemble, founders, recovered.membership(), recovered.ensembleId(), freshEnsembleId),
                 recovered,
-                RECOVERY_TIMEOUTS * timing.initTicks());
+                RECOVERY_TIMEOUTS * timing.initTicks(),
+                new LeaderTimeout(timing.syncTicksMin(), timing.syncTicks()));
         this.timing = timing;
         this.limits = limits;
         epochsSkipped = (int) (freshEnsembleId >>> RANDOM_BITS_AT & EPOCHS_SKIPPED_MAX);

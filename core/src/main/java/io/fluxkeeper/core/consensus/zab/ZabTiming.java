@@ -16,6 +16,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
  * @param stateTransferTicksMax how long a snapshot transfer may go without progress
  * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
+ * @param syncTicksMin a follower's heartbeat timeout while its leaders have been punctual
  */
 public record ZabTiming(
         int pingTicks,
@@ -25,9 +26,10 @@ public record ZabTiming(
         int initTicks,
         int diskStallTicks,
         int stateTransferTicksMax,
-        int handOverTicksMax) {
+        int handOverTicksMax,
+        int syncTicksMin) {
     /** The defaults, for ticks of 50 ms. */
-    public static final ZabTiming DEFAULT = new ZabTiming(4, 4, 4, 30, 60, 60, 12_000, 60);
+    public static final ZabTiming DEFAULT = new ZabTiming(4, 4, 4, 30, 60, 60, 12_000, 60, 15);
 
     public ZabTiming {
         Require.that(pingTicks >= 1, "pingTicks (%d) must be at least 1", pingTicks);
@@ -49,6 +51,32 @@ public record ZabTiming(
                 stateTransferTicksMax,
                 initTicks);
         Require.that(handOverTicksMax >= 1, "handOverTicksMax (%d) must be at least 1", handOverTicksMax);
+        Require.that(
+                syncTicksMin > 2 * pingTicks && syncTicksMin <= syncTicks,
+                "syncTicksMin (%d) must be more than twice pingTicks, and at most syncTicks",
+                syncTicksMin);
+    }
+
+    /** Creates a timing whose heartbeat timeout is fixed. */
+    public ZabTiming(
+            int pingTicks,
+            int resendTicks,
+            int finalizeTicks,
+            int syncTicks,
+            int initTicks,
+            int diskStallTicks,
+            int stateTransferTicksMax,
+            int handOverTicksMax) {
+        this(
+                pingTicks,
+                resendTicks,
+                finalizeTicks,
+                syncTicks,
+                initTicks,
+                diskStallTicks,
+                stateTransferTicksMax,
+                handOverTicksMax,
+                syncTicks);
     }
 
     LeaderTiming ofLeader() {

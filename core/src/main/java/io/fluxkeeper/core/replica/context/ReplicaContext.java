@@ -19,6 +19,7 @@ public final class ReplicaContext {
     public final ReplicaOutput output;
     public final AclDryRun aclDryRun = new AclDryRun(this);
     public final QuotaMonitor quotas = new QuotaMonitor(this);
+    public final ReadOnlyMode readOnly = new ReadOnlyMode(this);
     public final OperatorPolicy operators;
 
     /** The replicated state machine. The object is replaced when a snapshot is installed. */
@@ -99,6 +100,11 @@ public final class ReplicaContext {
     public boolean mayRead() {
         return status.serving()
                 || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();
+    }
+
+    /** Like {@link #mayRead()}, but allows for read-only connections. */
+    public boolean mayRead(long connection) {
+        return readOnly.includes(connection) ? !readOnly.isClosing(connection) : mayRead();
     }
 
     /** Returns the origin to record in transactions that this peer proposes on its own, without a client request. */

@@ -40,11 +40,8 @@ public interface ReplicaOutput {
      */
     void quotaReached(String path, String what);
 
-    /**
-     * Reports that requests are being rejected because the replicated state has reached a limit. See
-     * {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.LimitReached}.
-     */
-    void limitReached(String message);
+    /** Logs a warning for the operator. */
+    void warn(String message);
 
     /**
      * Reports a session expiry that this peer proposed as leader. See

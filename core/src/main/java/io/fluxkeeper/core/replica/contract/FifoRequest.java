@@ -124,8 +124,15 @@ public sealed interface FifoRequest {
      * @param seen the last zxid that the client has seen
      * @param session null to open a new session
      * @param password the session's password; 16 random bytes for a new session
+     * @param canBeReadOnly whether the client accepts a peer in read-only mode. The reply of such a peer has a
+     *     {@code windowMax} of 0
      */
-    record Connect(Zxid seen, int timeoutMillis, @Nullable SessionId session, byte[] password) implements Logged {
+    record Connect(Zxid seen, int timeoutMillis, @Nullable SessionId session, byte[] password, boolean canBeReadOnly)
+            implements Logged {
+        public Connect(Zxid seen, int timeoutMillis, @Nullable SessionId session, byte[] password) {
+            this(seen, timeoutMillis, session, password, false);
+        }
+
         @Override
         public <P> void handledBy(Handler<P> handler, P pending) {
             handler.onConnect(pending, this);

@@ -86,7 +86,7 @@ public sealed interface ReplicaEffect {
 
         void onQuotaReached(QuotaReached effect);
 
-        void onLimitReached(LimitReached effect);
+        void onWarning(Warning effect);
 
         void onSessionExpired(SessionExpired effect);
 
@@ -344,13 +344,11 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /**
-     * Log a warning that this peer is rejecting requests, because the replicated state has reached one of its limits.
-     */
-    record LimitReached(String message) implements ReplicaEffect {
+    /** Log a warning for the operator. */
+    record Warning(String message) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onLimitReached(this);
+            handler.onWarning(this);
         }
     }
 

@@ -95,6 +95,9 @@ public final class FifoProcessor
         if (!queue.isEnded()) {
             queue.identities = input.identities();
             FifoRequest request = input.request().knownTo(context.state.semanticsVersion());
+            if (context.readOnly.includes(queue.connection)) {
+                request = ReadOnlySessions.localFormOf(request);
+            }
             request.handledBy(this, queue.newRequest(request == input.request() ? input : input.with(request)));
         }
     }
@@ -169,7 +172,14 @@ public final class FifoProcessor
 
     @Override
     public void onConnect(QueuedRequest pending, FifoRequest.Connect request) {
-        if (isOpen(pending.queue)) {
+        if (!isOpen(pending.queue)) {
+            return;
+        }
+        if (request.canBeReadOnly() && context.readOnly.isActive()) {
+            pending.queue.add(pending);
+            pending.answer = ReadOnlySessions.connect(context, pending, request, timeoutOf(request));
+            advance(pending.queue);
+        } else {
             pending.queue.addLogged(pending);
             admitWrites(pending.queue);
         }
@@ -201,10 +211,14 @@ public final class FifoProcessor
 
     /** Whether the queue's session is still attached here. If so, marks it as active; if not, closes the connection. */
     private boolean checkAttached(FifoQueue queue) {
-        if (isOpen(queue) && !dispatcher.touchIfAttached(queue.connection, queue.session())) {
+        if (isOpen(queue) && !dispatcher.touchIfAttached(queue.connection, queue.session()) && !isOpenReadOnly(queue)) {
             end(queue, "the session is not attached to this connection");
         }
         return !queue.isEnded();
+    }
+
+    private boolean isOpenReadOnly(FifoQueue queue) {
+        return context.readOnly.includes(queue.connection) && !context.readOnly.isClosing(queue.connection);
     }
 
     // Submission to the log, including retries.
@@ -263,15 +277,18 @@ public final class FifoProcessor
     @Override
     public void open(QueuedRequest pending, FifoRequest.Connect connect) {
         SessionId session = connect.session();
-        EnsembleSettings settings = context.state.settings();
-        int timeoutMillis = Math.max(
-                settings.zooKeeperTimeoutMillisMin(),
-                Math.min(settings.zooKeeperTimeoutMillisMax(), connect.timeoutMillis()));
         byte[] password = session == null ? null : connect.password();
         dispatcher.open(
                 pending,
-                new ClientRequest.OpenSession(timeoutMillis, session, NullableBytes.of(password), null),
+                new ClientRequest.OpenSession(timeoutOf(connect), session, NullableBytes.of(password), null),
                 connect.password());
+    }
+
+    private int timeoutOf(FifoRequest.Connect connect) {
+        EnsembleSettings settings = context.state.settings();
+        return Math.max(
+                settings.zooKeeperTimeoutMillisMin(),
+                Math.min(settings.zooKeeperTimeoutMillisMax(), connect.timeoutMillis()));
     }
 
     @Override
@@ -357,7 +374,7 @@ public final class FifoProcessor
 
     private void answer(QueuedRequest head, FifoRequest.LocalRequest request) {
         FifoQueue queue = head.queue;
-        if (!context.mayRead()) {
+        if (!context.mayRead(queue.connection)) {
             end(queue, "this peer is not part of a quorum");
         } else if (responseBudget.hasCapacityFor(queue.connection)
                 || !request.mayBeLarge(read -> responseBudget.mustWait(queue.connection, read))) {
@@ -402,7 +419,7 @@ public final class FifoProcessor
     private void sendHeadReply(QueuedRequest head) {
         FifoQueue queue = head.queue;
         ServerReply answer = queue.removeHead();
-        if (answer instanceof ServerReply.SessionOpened opened) {
+        if (answer instanceof ServerReply.SessionOpened opened && !isOpenReadOnly(queue)) {
             if (isFromAnotherHistory(head, opened)) {
                 end(
                         queue,
@@ -455,7 +472,10 @@ public final class FifoProcessor
     @Override
     public void tick() {
         if (!context.mayRead()) {
-            endAll("this peer is not part of a quorum");
+            queues.values().stream()
+                    .filter(queue -> !isOpenReadOnly(queue))
+                    .toList()
+                    .forEach(queue -> end(queue, "this peer is not part of a quorum"));
         }
         for (FifoQueue queue : new ArrayList<>(held)) {
             held.remove(queue);
@@ -470,7 +490,7 @@ public final class FifoProcessor
     /** Closes all connections, because their watches and reads referred to the old state. The clients reconnect. */
     @Override
     public void stateReplaced() {
-        endAll("this peer has installed a snapshot");
+        List.copyOf(queues.values()).forEach(queue -> end(queue, "this peer has installed a snapshot"));
     }
 
     @Override
@@ -481,12 +501,6 @@ public final class FifoProcessor
             bySession.remove(queue.session(), queue);
             held.remove(queue);
             registrations.connectionClosed(connection);
-        }
-    }
-
-    private void endAll(String reason) {
-        if (!queues.isEmpty()) {
-            List.copyOf(queues.values()).forEach(queue -> end(queue, reason));
         }
     }
 

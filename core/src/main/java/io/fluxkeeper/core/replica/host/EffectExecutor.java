@@ -174,8 +174,8 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
-        public void onLimitReached(ReplicaEffect.LimitReached effect) {
-            listener.limitReached(effect.message());
+        public void onWarning(ReplicaEffect.Warning effect) {
+            listener.warn(effect.message());
         }
 
         @Override

@@ -40,8 +40,8 @@ public interface ReplicaListener {
      */
     default void quotaReached(String path, String what) {}
 
-    /** Reports that this peer is rejecting requests because part of the replicated state has reached its size limit. */
-    default void limitReached(String message) {}
+    /** Reports a warning for the operator. */
+    default void warn(String message) {}
 
     /** This peer, as the leader, has expired a session. */
     default void sessionExpired(SessionId session, Zxid zxid) {}

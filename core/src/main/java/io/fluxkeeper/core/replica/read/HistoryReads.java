@@ -142,7 +142,7 @@ final class HistoryReads {
      */
     private @Nullable Refused check(Pending read) {
         Zxid applied = context.state.applied();
-        if (!context.mayRead()) {
+        if (!context.mayRead(read.from().connection())) {
             return Refused.of(applied, ErrorCode.NOT_SERVING, ReadProcessor.NOT_SERVING);
         }
         Zxid at = read.request().at();

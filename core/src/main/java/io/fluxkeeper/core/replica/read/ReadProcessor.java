@@ -132,7 +132,7 @@ public final class ReadProcessor implements ReplicaProcessor {
             readLinearizable(from, request);
             return;
         }
-        if (!context.mayRead()) {
+        if (!context.mayRead(from.connection())) {
             notServing(from.handle());
             return;
         }
@@ -333,7 +333,7 @@ public final class ReadProcessor implements ReplicaProcessor {
      * wait, so freshness is not checked again.
      */
     private void answerAfterBudgetWait(Caller from, ReadRequest request) {
-        if (context.mayRead()) {
+        if (context.mayRead(from.connection())) {
             answerNow(from, request);
         } else {
             notServing(from.handle());

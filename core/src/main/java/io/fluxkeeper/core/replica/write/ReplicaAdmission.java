@@ -48,7 +48,7 @@ final class ReplicaAdmission implements WriteAdmission.Peer {
     public void limitReached(String limit, String message) {
         if (context.tick >= quietUntilTick.getOrDefault(limit, 0L)) {
             quietUntilTick.put(limit, context.tick + LOG_INTERVAL_MILLIS / context.config.tickMillis());
-            context.output.limitReached(message);
+            context.output.warn(message);
         }
     }
 }

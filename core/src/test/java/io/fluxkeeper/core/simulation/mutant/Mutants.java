@@ -11,6 +11,25 @@ public final class Mutants {
     private static final String LOG = "consensus/zab/ZabLog";
     private static final String PINGS = "consensus/lead/QuorumPings";
 
+    private static final String END_ALL_AT_SNAPSHOT =
+            "List.copyOf(queues.values()).forEach(queue -> end(queue, \"this peer has installed a snapshot\"));";
+
+    private static final List<Mutant> ELECTIONS = List.of(
+            Mutant.of(
+                            "election: a peer that reaches no quorum stands",
+                            "liveness",
+                            "consensus/LinkedPeer",
+                            "boolean reachesQuorum() {",
+                            "boolean reachesQuorum() { if (now >= 0) { return true; }")
+                    .whereLinksStayDown(),
+            Mutant.of(
+                            "election: a lagging candidate is offered no log",
+                            "liveness",
+                            "consensus/zab/FastLeaderElection",
+                            "donor.offerTo(from);",
+                            "")
+                    .whereLinksStayDown());
+
     private static final List<Mutant> DURABILITY = List.of(
             Mutant.of(
                     "ack before fsync",
@@ -376,7 +395,7 @@ public final class Mutants {
                             "return new WriteStamp(session(), pending.cxid, pending.cxid - 1);")
                     .and(
                             LINE_DESK,
-                            "        endAll(\"this peer has installed a snapshot\");\n",
+                            END_ALL_AT_SNAPSHOT,
                             "        for (FifoQueue queue : List.copyOf(queues.values())) {\n"
                                     + "            if (registrations.has(queue.connection)) {\n"
                                     + "                end(queue, \"its watches are of another state\");\n"
@@ -393,7 +412,7 @@ public final class Mutants {
                     "a connection with watches outlives a state transfer",
                     "event before reply, one-shot watches",
                     LINE_DESK,
-                    "        endAll(\"this peer has installed a snapshot\");\n",
+                    END_ALL_AT_SNAPSHOT,
                     ""),
             Mutant.of(
                     "an event comes after the reply that shows its change",
@@ -478,6 +497,7 @@ public final class Mutants {
     public static final List<Mutant> ALL = java.util.stream.Stream.of(
                     DURABILITY,
                     AGREEMENT,
+                    ELECTIONS,
                     SESSIONS,
                     CLIENTS,
                     LINES,

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.PeerStatus;
@@ -174,6 +175,20 @@ final class BlockingClient implements AutoCloseable {
     FluxkeeperClient forReads() throws InterruptedException {
         FluxkeeperClient known = client;
         return known == null ? connect(inSession ? withSession : withoutSession) : known;
+    }
+
+    /**
+     * Like {@link #forReads()}, but does not wait for a connection if stale data will do: without a quorum, no session
+     * opens and no user logs in on an ordinary connection.
+     */
+    FluxkeeperClient forReads(Freshness freshness) throws InterruptedException {
+        if (!(freshness instanceof Freshness.AllowStale) || client != null) {
+            return forReads();
+        }
+        FluxkeeperClientBuilder builder = allPeersBuilder.get();
+        FluxkeeperClient started = (inSession ? builder : builder.withoutSession()).start();
+        client = started;
+        return started;
     }
 
     /** Returns a client with a session, within which writes are applied exactly once. */

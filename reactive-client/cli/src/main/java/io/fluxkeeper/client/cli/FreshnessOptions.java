@@ -23,8 +23,18 @@ final class FreshnessOptions {
                     + " as 4:17, or a number.")
     private @Nullable Zxid atLeast;
 
-    /** Returns the selected consistency level; {@code choice} is null if neither option was given. */
-    static Freshness of(@Nullable FreshnessOptions choice) {
+    @Option(
+            names = "--allow-stale",
+            order = 52,
+            description =
+                    "If no quorum answers within a second, read the stale state of a peer in read-only mode, and say so.")
+    private boolean allowStale;
+
+    /** Returns the selected consistency level; {@code choice} is null if no option was given. */
+    static Freshness of(@Nullable FreshnessOptions choice, ServiceCommand command) {
+        if (choice != null && choice.allowStale) {
+            return Freshness.allowStale(command::markStale);
+        }
         if (choice != null && choice.atLeast != null) {
             return Freshness.atLeast(choice.atLeast);
         }

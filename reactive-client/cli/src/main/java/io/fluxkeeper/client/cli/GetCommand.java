@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.RawClient;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -54,9 +55,14 @@ final class GetCommand extends ServiceCommand {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "--raw cannot be combined with --json or --stat");
         }
-        RawClient client = service.forReads().raw();
-        ServerReply.Data reply = service.await(
-                at == null ? client.get(path.value(), FreshnessOptions.of(freshness)) : client.getAt(path.value(), at));
+        Freshness wanted = FreshnessOptions.of(freshness, this);
+        if (at != null && wanted instanceof Freshness.AllowStale) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "--at cannot be combined with --allow-stale");
+        }
+        RawClient client = service.forReads(wanted).raw();
+        ServerReply.Data reply =
+                service.await(at == null ? client.get(path.value(), wanted) : client.getAt(path.value(), at));
         byte[] data = reply.data();
         if (!raw) {
             printData(data, () -> json(reply));

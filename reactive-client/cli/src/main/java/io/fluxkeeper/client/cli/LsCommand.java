@@ -2,8 +2,10 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.znode.Stat;
@@ -50,8 +52,9 @@ final class LsCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        FluxkeeperClient client = service.forReads();
-        ChildrenSpec spec = ChildrenSpec.of(path.value()).after(after).as(FreshnessOptions.of(freshness));
+        Freshness wanted = FreshnessOptions.of(freshness, this);
+        FluxkeeperClient client = service.forReads(wanted);
+        ChildrenSpec spec = ChildrenSpec.of(path.value()).after(after).as(wanted);
         if (mode.detailed) {
             listWithStats(client, spec);
         } else if (mode.recursive) {
@@ -125,7 +128,8 @@ final class LsCommand extends ServiceCommand {
                 whole = false;
             }
             if (child.hasChildren()) {
-                open.push(children(client, ChildrenSpec.of(child.path().value())));
+                open.push(children(
+                        client, ChildrenSpec.of(child.path().value()).as(StaleReads.afterFirstPart(top.freshness()))));
             }
         }
         return whole;
@@ -148,13 +152,13 @@ final class LsCommand extends ServiceCommand {
         return new BlockingFluxIterator<>(
                 client.raw()
                         .childNames(spec)
-                        .flatMapSequential(name -> found(client, spec.path().child(name)), AHEAD),
+                        .flatMapSequential(name -> found(client, spec.path().child(name), spec.freshness()), AHEAD),
                 AHEAD);
     }
 
-    private static Mono<Found> found(FluxkeeperClient client, ZnodePath znode) {
+    private static Mono<Found> found(FluxkeeperClient client, ZnodePath znode, Freshness ofParent) {
         return client.raw()
-                .children(znode.value(), null, 1)
+                .children(znode.value(), null, 1, StaleReads.afterFirstPart(ofParent))
                 .map(first -> new Found(znode, !first.names().isEmpty(), null))
                 .onErrorResume(LsCommand::isDenied, denied -> Mono.just(new Found(znode, false, denied.getMessage())))
                 .onErrorComplete(NoNodeException.class);

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.Zxid;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -22,11 +23,15 @@ abstract class ServiceCommand implements Callable<Integer> {
 
     private final Disposable.Swap outageReports = Disposables.swap();
 
+    /** The zxid of the stale state that the command has read, or null. Written on the client's event loop. */
+    private volatile @Nullable Zxid staleAt;
+
     /** Runs the command and returns its exit code. Exceptions propagate to {@link Failures}, which reports them. */
     @Override
     public final Integer call() throws InterruptedException {
         BlockingClient service = environment().service();
         service.begin();
+        staleAt = null;
         int code;
         try {
             code = run(service);
@@ -35,6 +40,9 @@ abstract class ServiceCommand implements Callable<Integer> {
             throw expired;
         } finally {
             outageReports.dispose();
+            if (staleAt != null) {
+                environment().console().printError("stale: read from a peer without a quorum, at zxid " + staleAt);
+            }
         }
         environment().console().out().flush();
         return code;
@@ -49,6 +57,14 @@ abstract class ServiceCommand implements Callable<Integer> {
         return environment;
     }
 
+    final void markStale(Zxid zxid) {
+        staleAt = zxid;
+    }
+
+    private String text(JsonLine json) {
+        return (staleAt == null ? json : json.put("stale", true)).toString();
+    }
+
     /** Prints one line of text, or of JSON if {@code --json} was given. */
     final void print(Supplier<String> text, Supplier<JsonLine> json) {
         printLines(() -> List.of(text.get()), json);
@@ -57,7 +73,7 @@ abstract class ServiceCommand implements Callable<Integer> {
     final void printLines(Supplier<List<String>> lines, Supplier<JsonLine> json) {
         TerminalOutput out = environment().console().out();
         if (environment().json()) {
-            out.printlnVerbatim(json.get().toString());
+            out.printlnVerbatim(text(json.get()));
         } else {
             lines.get().forEach(out::println);
         }
@@ -68,10 +84,7 @@ abstract class ServiceCommand implements Callable<Integer> {
      * sequences, prints it as base64 instead.
      */
     final void printData(byte @Nullable [] data, Supplier<JsonLine> json) {
-        environment()
-                .console()
-                .out()
-                .printlnVerbatim(environment().json() ? json.get().toString() : Text.shown(data));
+        environment().console().out().printlnVerbatim(environment().json() ? text(json.get()) : Text.shown(data));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -21,8 +22,9 @@ final class StatCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
+        Freshness wanted = FreshnessOptions.of(freshness, this);
         ServerReply.Existence reply =
-                service.await(service.forReads().raw().existence(path.value(), FreshnessOptions.of(freshness)));
+                service.await(service.forReads(wanted).raw().existence(path.value(), wanted));
         Stat stat = reply.stat();
         if (stat == null) {
             environment().console().printError("NO_NODE: " + path + " does not exist");

@@ -13,13 +13,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param refresh Whether changes to imported configuration are applied to the running application.
  * @param format Format of the document in the child znode named by data-key. If unset, that child is a plain value.
  * @param dataKey Name of the child znode that holds a document, if a format is set.
+ * @param allowStale Whether the application may start with stale configuration from a peer in read-only mode.
  */
 @ConfigurationProperties(ImportProperties.PREFIX)
 public record ImportProperties(
         @DefaultValue("10s") Duration timeout,
         @DefaultValue("true") boolean refresh,
         @Nullable Format format,
-        @DefaultValue("data") String dataKey) {
+        @DefaultValue("data") String dataKey,
+        @DefaultValue("false") boolean allowStale) {
     static final String PREFIX = "fluxkeeper.config";
 
     /** The syntax of a document in a znode. */
@@ -30,6 +32,10 @@ public record ImportProperties(
 
     public ImportProperties(Duration timeout, boolean refresh) {
         this(timeout, refresh, null, "data");
+    }
+
+    public ImportProperties(Duration timeout, boolean refresh, @Nullable Format format, String dataKey) {
+        this(timeout, refresh, format, dataKey, false);
     }
 
     @ConstructorBinding

@@ -1,14 +1,18 @@
 package io.fluxkeeper.spring.config;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.spring.FluxkeeperProperties;
 import io.fluxkeeper.spring.SetupException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -115,21 +119,32 @@ abstract class ImportReader implements Ordered {
         }
     }
 
-    private static ZnodePropertySource read(ImportedPath imported, FluxkeeperProperties service) {
+    private ZnodePropertySource read(ImportedPath imported, FluxkeeperProperties service) {
         Duration timeout = imported.settings.timeout();
         Mono<ZnodePropertySource> tooLate = Mono.error(() -> new NotReachableException(
                 service + " did not return the configuration within " + timeout.toMillis() + " ms", null));
-        return Mono.usingWhen(
-                        service.clientBuilder()
-                                .withoutSession()
-                                .requestTimeout(timeout)
-                                .connect(),
-                        client -> ZnodePropertySource.unread(imported)
-                                .versions(client)
-                                .next()
+        FluxkeeperClientBuilder builder =
+                service.clientBuilder().withoutSession().requestTimeout(timeout);
+        AtomicReference<@Nullable Zxid> staleAt = new AtomicReference<>();
+        boolean allowStale = imported.settings.allowStale();
+        Freshness freshness = allowStale ? Freshness.allowStale(staleAt::set) : Freshness.local();
+        ZnodePropertySource source = Mono.usingWhen(
+                        // Without a quorum, a client with a user's credentials would never finish connecting.
+                        allowStale ? Mono.fromSupplier(builder::start) : builder.connect(),
+                        client -> client.orStale(
+                                        freshness,
+                                        either -> ZnodePropertySource.unread(imported)
+                                                .versions(either)
+                                                .next())
                                 .timeout(timeout, tooLate),
                         FluxkeeperClient::close)
                 .blockOptional()
                 .orElseThrow();
+        if (staleAt.get() == null) {
+            return source;
+        }
+        log.warn("Starting with stale configuration: " + imported + " was read from a peer without a quorum, at zxid "
+                + staleAt.get() + ". It will be read again once a quorum serves.");
+        return source.asStale();
     }
 }

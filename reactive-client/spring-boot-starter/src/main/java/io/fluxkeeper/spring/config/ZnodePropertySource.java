@@ -31,11 +31,17 @@ public final class ZnodePropertySource extends MapPropertySource {
 
     private final ImportedPath imported;
     private final Found found;
+    private final boolean stale;
 
     private ZnodePropertySource(ImportedPath imported, Found found, Map<String, Object> properties) {
+        this(imported, found, properties, false);
+    }
+
+    private ZnodePropertySource(ImportedPath imported, Found found, Map<String, Object> properties, boolean stale) {
         super(imported.toString(), Collections.unmodifiableMap(properties));
         this.imported = imported;
         this.found = found;
+        this.stale = stale;
     }
 
     static ZnodePropertySource unread(ImportedPath imported) {
@@ -97,8 +103,18 @@ public final class ZnodePropertySource extends MapPropertySource {
         return imported;
     }
 
+    /** Whether the properties have been read from a peer with a quorum. */
     boolean isRead() {
-        return found != Found.NOT_YET;
+        return found != Found.NOT_YET && !stale;
+    }
+
+    /** Whether the properties come from a peer in read-only mode, because {@code fluxkeeper.config.allow-stale} is set. */
+    public boolean isStale() {
+        return stale;
+    }
+
+    ZnodePropertySource asStale() {
+        return new ZnodePropertySource(imported, found, source, true);
     }
 
     boolean isMissing() {

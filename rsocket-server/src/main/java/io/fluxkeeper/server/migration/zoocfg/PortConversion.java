@@ -79,7 +79,7 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
         Set<String> words = new LinkedHashSet<>(List.of("srvr"));
         if (source.flag("readonlymode.enabled")) {
             words.add("isro");
-            target.note("readonlymode.enabled", "not supported; a peer without a quorum disconnects ZooKeeper clients");
+            target.set(ConfigKey.READ_ONLY_MODE, true);
         }
         if (source.list(key).contains("*")) {
             target.note(key, "not needed; all supported four-letter words are enabled by default");

@@ -318,6 +318,7 @@ final class RSocketFloods {
             rows.add(refused(route, "unknown field", s -> "{'x':'" + data(s) + "'}")
                     .times(1));
         }
+        rows.add(refused("peer.readonly", "with a quorum", s -> "{}"));
         rows.add(accepted("peer.relay", "clients", s -> "{'peer':1,'route':'peer.clients'}")
                 .times(500));
         rows.add(refused("peer.relay", "long route", s -> "{'peer':1,'route':'" + data(s) + "'}")

@@ -11,6 +11,7 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -204,6 +205,38 @@ class RepairIT {
             writer.close().block(PATIENCE);
 
             assertFilesAreIntactWithoutARestart(sole);
+        }
+    }
+
+    /** The file is all that a sole peer has once its memory is gone, and nothing has read the file since the damage. */
+    @ParameterizedTest
+    @ValueSource(strings = {"overwritten", "one row"})
+    void aSolePeerThatIsStoppedFindsTheDamageAndReplacesTheFileFirst(String damage) throws IOException {
+        try (ProcessEnsemble sole = ProcessEnsemble.ofSize(1, directory)) {
+            sole.awaitServing();
+            ServerProcess peer = sole.peer(1);
+            FluxkeeperClient client = connect(peer.clientAddress);
+            for (int i = 0; i < ROWS; i++) {
+                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
+            }
+            client.close().block(PATIENCE);
+            peer.terminate();
+            peer.start();
+            sole.awaitServing();
+            if (damage.equals("overwritten")) {
+                Path file = filesOf(peer, "state-").get(0);
+                Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
+            } else {
+                damageRow(100, "state-", peer);
+            }
+
+            assertThat(peer.terminate()).isZero();
+
+            assertThat(peer.outputSinceStart()).contains(REPLACED);
+            peer.start();
+            sole.awaitServing();
+            assertHasRowsFrom(0, peer);
+            assertThat(peer.outputSinceStart()).doesNotContain("damaged");
         }
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests CLI contexts in separate processes, each with its own environment. */
 @Timeout(300)
+@Tag("slow")
 class ContextCommandTest {
     @RegisterExtension
     static final FluxkeeperExtension FIRST = FluxkeeperExtension.peers(1);

@@ -22,12 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests copying subtrees within an ensemble and to another ensemble. */
 @Timeout(180)
+@Tag("slow")
 class CopyCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -15,12 +15,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the command identifies a slow peer. */
 @Timeout(180)
+@Tag("slow")
 class PeersCommandTest {
     /** Above both the latency of a busy machine and the minimum latency that can count as slow. */
     private static final long DELAY_MILLIS = 700;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +38,7 @@ import reactor.core.publisher.Mono;
 
 /** Tests that every recipe keeps working while it is subscribed to, whatever happens to the service. */
 @Timeout(120)
+@Tag("slow")
 class RecipeRecoveryTest {
     private static final PeerId PEER = new PeerId(1);
     private static final Duration SESSION = Duration.ofSeconds(1);

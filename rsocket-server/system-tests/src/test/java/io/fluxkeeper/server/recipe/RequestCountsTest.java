@@ -32,6 +32,7 @@ import reactor.core.publisher.Mono;
 
 /** Counts the requests that a peer answers for each recipe, apart from heartbeats. */
 @Timeout(900)
+@Tag("slow")
 class RequestCountsTest {
     private static final Duration SOON = Duration.ofSeconds(600);
 

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,6 +42,7 @@ import reactor.core.publisher.Mono;
  * Starts three peers on a released version's data. A client must see the same state, continue as it would have on that
  * version, and see everything again after a crash. Other clients must be able to complete the {@link Unfinished} work.
  */
+@Tag("slow")
 class ReleasedEnsembleTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String UNFINISHED = "unfinished ";

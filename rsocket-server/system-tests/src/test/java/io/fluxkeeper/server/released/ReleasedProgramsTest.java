@@ -18,6 +18,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * output and exit codes of the command line; and the output of ZooKeeper's four-letter words. Additions are allowed. If
  * this test fails, keep the item that it names, alongside any replacement.
  */
+@Tag("slow")
 class ReleasedProgramsTest {
     private static final String COMMITS = "io.fluxkeeper.core.released.ReleasedData#commits";
     private static final Pattern FLAG = Pattern.compile("(?<![\\w-])(--[a-zA-Z][\\w-]*|-[a-zA-Z](?![\\w-]))");

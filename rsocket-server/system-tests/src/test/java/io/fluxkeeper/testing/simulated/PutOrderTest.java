@@ -14,6 +14,7 @@ import io.fluxkeeper.core.znode.Stat;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A put keeps its place among the client's calls, at every semantics version. */
+@Tag("slow")
 class PutOrderTest {
     static IntStream versions() {
         return IntStream.rangeClosed(1, SemanticsVersion.known());

@@ -1,11 +1,13 @@
 package io.fluxkeeper.testing.simulated;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link RecipeChaos} on the service's operations and on their fallback; {@code -Dsimulated.seeds=N} for more. */
+@Tag("slow")
 class RecipeChaosTest {
     @ParameterizedTest
     @ValueSource(ints = {SemanticsVersion.RECIPES, SemanticsVersion.RECIPES - 1, SemanticsVersion.FOUNDING})

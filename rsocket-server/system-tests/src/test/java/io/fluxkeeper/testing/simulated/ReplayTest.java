@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a seed determines the time of every event in a run. {@code -Dreplay.seeds=N} runs more seeds. */
+@Tag("slow")
 class ReplayTest {
     private static final int SEEDS = Integer.getInteger("replay.seeds", 2);
 

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.consensus.Algorithm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 /** Runs {@link RecipeScenarios}, half of the seeds with each algorithm; {@code -Dsimulated.seeds=N} for more. */
+@Tag("slow")
 class SimulatedRecipesTest {
     private static final int SEEDS = Integer.getInteger("simulated.seeds", 20);
 

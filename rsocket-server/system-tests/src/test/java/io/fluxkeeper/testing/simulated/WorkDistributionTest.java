@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** How queues and tasks share work among failing, hanging and joining workers, with and without the service's operations. */
+@Tag("slow")
 class WorkDistributionTest {
     private static final Tasks<Integer, Integer> RUN = Tasks.of("/run", Integer.class, Integer.class);
     private static final SharedQueue<Integer> QUEUE = SharedQueue.of("/queue", Integer.class);

@@ -34,6 +34,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.xerial.snappy.SnappyOutputStream;
 
 /** Imports the data of a real ZooKeeper server. Each znode must match what ZooKeeper's client read from that server. */
 @Timeout(120)
+@Tag("slow")
 class ImportTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
