@@ -125,7 +125,6 @@ class FloodIT {
         }
     }
 
-    @Tag("long")
     @TestFactory
     Stream<DynamicTest> thePeerAndItsOtherClientsSurvive() {
         List<DynamicTest> tests = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * complete that many writes between kills. Combined with {@code -Dfault.tiers=4 -Dtest.leakDetection=disabled}, the
  * printed times represent a warm ensemble.
  */
+@Tag("slow")
 class KillRoundsIT {
     private static final int ROUNDS_OF_ZAB = 4;
     private static final int ROUNDS_OF_MULTI_PAXOS = 2;

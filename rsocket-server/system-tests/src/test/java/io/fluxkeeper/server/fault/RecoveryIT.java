@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * discarding uncommitted entries. All tests share one ensemble, and each leaves it serving.
  */
 @Timeout(180)
+@Tag("slow")
 class RecoveryIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the packaged jar handles SIGTERM from an operator or an orchestrator. */
 @Timeout(180)
+@Tag("slow")
 class StopIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** The longest line that is still readable in a terminal. */

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
@@ -31,6 +32,7 @@ import reactor.test.subscriber.TestSubscriber;
  * dies.
  */
 @Timeout(300)
+@Tag("slow")
 class ManyWatchesIT {
     private static final int WATCHES = Integer.getInteger("many.watches", 50_000);
     private static final int CHANGES = Integer.getInteger("many.changes", 1_000);

@@ -36,6 +36,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.reactivestreams.Subscription;
@@ -49,6 +50,7 @@ import reactor.core.publisher.Mono;
  * runs it at full size.
  */
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class SlowSubscribersIT {
     private static final int WRITES = Integer.getInteger("slow.writes", 1_500);
     private static final int LAZY = Integer.getInteger("slow.lazy", 10);

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
@@ -40,6 +41,7 @@ import reactor.core.publisher.Flux;
  * size.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class StreamCutsIT {
     private static final int WRITES = Integer.getInteger("streams.writes", 6_000);
     private static final int CUTS = Integer.getInteger("streams.cuts", 20);
