@@ -140,7 +140,7 @@ class ClientListenerTest {
                 "unknown route \"znode.explode\"; routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
-                        + "settings.(list, change), peer.(clients, measure, relay), pipeline, pipeline.compact");
+                        + "settings.(list, change), peer.(clients, measure, relay, readonly), pipeline, pipeline.compact");
         assertRefused(
                 client,
                 request("znode\n" + "x".repeat(200), "{}"),
@@ -149,7 +149,7 @@ class ClientListenerTest {
                         + "\"; routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
-                        + "settings.(list, change), peer.(clients, measure, relay), pipeline, pipeline.compact");
+                        + "settings.(list, change), peer.(clients, measure, relay, readonly), pipeline, pipeline.compact");
         assertRefused(
                 client,
                 DefaultPayload.create("{}"),
