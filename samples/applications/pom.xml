@@ -13,6 +13,9 @@
   <description>Builds applications that know nothing of this project but its coordinates, and runs them</description>
 
   <properties>
+    <!-- The nested builds take a minute, so only .ci/run asks for them. -->
+    <applications.skip>true</applications.skip>
+    <skipITs>${applications.skip}</skipITs>
     <!-- Must match the versions in the applications' POMs. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
