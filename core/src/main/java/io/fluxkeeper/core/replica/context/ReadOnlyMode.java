@@ -2,7 +2,6 @@ package io.fluxkeeper.core.replica.context;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
@@ -61,14 +60,10 @@ public final class ReadOnlyMode implements ReplicaProcessor {
 
     /** Whether the state is one that this ensemble has served, unlike that of a new, wiped or misplaced peer. */
     private boolean hasOwnState() {
-        Ensemble ensemble = context.config.ensemble();
-        boolean caughtUpBefore = context.status.membership() == Membership.FOUNDED
-                || context.status.membership() == Membership.LEARNER
-                        && !ensemble.voters().contains(ensemble.self());
         return context.everServed
-                || caughtUpBefore
+                || context.status.membership() == Membership.FOUNDED
                         && context.state.applied().isAfter(Zxid.ZERO)
-                        && ensemble.foreign().count() == 0;
+                        && context.config.ensemble().foreign().count() == 0;
     }
 
     /** Makes the connection read-only. Returns the error instead if that is not possible now. */
