@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import java.nio.file.Path;
@@ -31,13 +32,24 @@ class SilentLeaderRounds {
         List<Long> pauses = new ArrayList<>();
         try (ProcessEnsemble ensemble = ProcessEnsemble.of(consensus, directory)) {
             for (int round = 0; round < ROUNDS; round++) {
-                ensemble.awaitServing();
+                // A leader that has just been resumed still claims to lead.
+                await().atMost(PATIENCE)
+                        .until(() -> ensemble.peers.stream()
+                                        .filter(peer -> peer.status()
+                                                .filter(status -> status.serving()
+                                                        && status.role().equals("FOLLOWING"))
+                                                .isPresent())
+                                        .count()
+                                == 2);
                 pauses.add(pauseMillis(ensemble));
             }
         }
         List<Long> sorted = pauses.stream().sorted().toList();
         System.out.println(consensus + ": writes paused for " + sorted + " ms");
 
+        assertThat(sorted.get(0))
+                .as("no timeout is this short, so the stopped peer did not lead")
+                .isGreaterThan(500);
         assertThat(sorted.get(ROUNDS / 2)).as("the median of %s", pauses).isLessThan(1_400);
     }
 
