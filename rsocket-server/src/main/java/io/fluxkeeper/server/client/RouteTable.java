@@ -51,7 +51,7 @@ final class RouteTable {
     private static final byte[] COMPACT_PIPELINE = PipelineFormat.COMPACT_ROUTE.getBytes(US_ASCII);
 
     /** The maximum length of an unknown route that is quoted in the error. */
-    private static final int QUOTED_BYTES_MAX = 30;
+    private static final int QUOTED_BYTES_MAX = 20;
 
     /** Routes indexed by the length of their name. */
     private static final RouteEntry[][] BY_LENGTH = byLength();

@@ -145,7 +145,7 @@ class ClientListenerTest {
                 client,
                 request("znode\n" + "x".repeat(200), "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
-                "unknown route \"znode?" + "x".repeat(30 - "znode?".length())
+                "unknown route \"znode?" + "x".repeat(20 - "znode?".length())
                         + "\"; routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
