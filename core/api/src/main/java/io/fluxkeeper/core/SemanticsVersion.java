@@ -111,6 +111,9 @@ public final class SemanticsVersion {
     /** A Zab peer that supports this version copies a neighbour's newer log before it stands for election. */
     public static final int LOG_OFFERS = 7;
 
+    /** A follower that supports this version commits on its leader's report of what is durable. */
+    public static final int EARLY_COMMIT = 7;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

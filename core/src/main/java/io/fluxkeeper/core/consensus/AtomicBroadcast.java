@@ -69,9 +69,11 @@ public interface AtomicBroadcast {
 
     /**
      * Requests a read index. The result is a ReadIndexReady or ReadIndexLost effect with the same token. Call only on
-     * an established leader.
+     * an established leader. The result may be emitted during the call.
+     *
+     * @param follower the peer whose client reads, if that peer was following this leader when it asked; otherwise null
      */
-    void requestReadIndex(long token, Effects effects);
+    void requestReadIndex(long token, @Nullable PeerId follower, Effects effects);
 
     Effect.Status status();
 

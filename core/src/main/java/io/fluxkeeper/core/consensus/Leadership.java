@@ -22,7 +22,7 @@ public interface Leadership extends PeerRole {
      */
     @Nullable Zxid propose(byte[] payload);
 
-    void requestReadIndex(long token);
+    void requestReadIndex(long token, @Nullable PeerId follower);
 
     long quorumHeardAt();
 

@@ -225,13 +225,13 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final void requestReadIndex(long token, Effects effects) {
+    public final void requestReadIndex(long token, @Nullable PeerId follower, Effects effects) {
         begin(effects);
         Leadership leading = leadership();
         if (leading == null) {
             peer.emit(new Effect.ReadIndexLost(token));
         } else {
-            leading.requestReadIndex(token);
+            leading.requestReadIndex(token, follower);
         }
     }
 

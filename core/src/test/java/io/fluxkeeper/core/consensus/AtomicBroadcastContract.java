@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
@@ -772,6 +773,69 @@ public abstract class AtomicBroadcastContract {
         alone.handle(new Input.TransferLeadership());
 
         assertThat(alone.traced(Effect.LeaderTransferDone.class)).hasSize(1);
+    }
+
+    // ---- the early commit
+
+    private BroadcastCluster committingEarly(int peers) {
+        BroadcastCluster cluster = cluster(peers);
+        cluster.version = SemanticsVersion.EARLY_COMMIT;
+        cluster.serve();
+        cluster.swallowed = (to, message) -> isNamed(message, "Ack") || isNamed(message, "Accepted");
+        return cluster;
+    }
+
+    @Test
+    void aFollowerCommitsBeforeItsLeaderAndEveryReadIndexCoversThat() {
+        BroadcastCluster cluster = committingEarly(3);
+        BroadcastHost leader = cluster.leader();
+
+        Zxid zxid = cluster.commit("a");
+        assertThat(cluster.follower().appliedZxids()).contains(zxid);
+        assertThat(leader.appliedZxids()).doesNotContain(zxid);
+
+        leader.requestReadIndex(1, cluster.follower().id());
+        assertThat(leader.traced(Effect.ReadIndexReady.class))
+                .as("without a ping")
+                .hasSize(1);
+        leader.requestReadIndex(2);
+        cluster.settle();
+        assertThat(leader.traced(Effect.ReadIndexReady.class))
+                .containsExactly(new Effect.ReadIndexReady(1, zxid), new Effect.ReadIndexReady(2, zxid));
+    }
+
+    @Test
+    void anEarlyCommitWaitsForTheLeadersDiskAndSurvivesTheLeader() {
+        BroadcastCluster cluster = committingEarly(3);
+        BroadcastHost leader = cluster.leader();
+        BroadcastHost early = cluster.followers().get(0);
+        BroadcastHost ignorant = cluster.followers().get(1);
+        cluster.isolate(ignorant);
+        leader.diskHeld = true;
+
+        Zxid zxid = cluster.commit("a");
+        assertThat(early.appliedZxids()).doesNotContain(zxid);
+        leader.diskHeld = false;
+        cluster.settle();
+        assertThat(early.appliedZxids()).contains(zxid);
+
+        cluster.crash(early);
+        cluster.crash(leader);
+        cluster.swallowed = (to, message) -> false;
+        cluster.restart(leader);
+        cluster.healAll();
+        cluster.runUntil("the others have it", () -> ignorant.appliedZxids().contains(zxid));
+    }
+
+    @Test
+    void twoOfFiveVotersNeitherCommitNorConfirmARead() {
+        BroadcastCluster cluster = committingEarly(5);
+
+        Zxid zxid = cluster.commit("a");
+        cluster.leader().requestReadIndex(1, cluster.follower().id());
+
+        assertThat(cluster.follower().appliedZxids()).doesNotContain(zxid);
+        assertThat(cluster.leader().traced(Effect.ReadIndexReady.class)).isEmpty();
     }
 
     // ---- read indexes

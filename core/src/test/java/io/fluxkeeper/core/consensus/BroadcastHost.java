@@ -190,7 +190,11 @@ public final class BroadcastHost implements Effects {
     }
 
     public void requestReadIndex(long token) {
-        broadcast().requestReadIndex(token, this);
+        requestReadIndex(token, null);
+    }
+
+    public void requestReadIndex(long token, @Nullable PeerId follower) {
+        broadcast().requestReadIndex(token, follower, this);
         endOfDrain();
     }
 

@@ -111,7 +111,7 @@ public final class FakeBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public void requestReadIndex(long token, Effects effects) {
+    public void requestReadIndex(long token, @Nullable PeerId follower, Effects effects) {
         effects.emit(new Effect.ReadIndexLost(token));
     }
 

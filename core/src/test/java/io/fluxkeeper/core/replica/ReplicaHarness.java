@@ -406,7 +406,7 @@ public final class ReplicaHarness {
         }
 
         @Override
-        public void requestReadIndex(long token, Effects effects) {
+        public void requestReadIndex(long token, @Nullable PeerId follower, Effects effects) {
             readIndexes.put(token, previous);
         }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effect;
@@ -46,8 +47,8 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public void requestReadIndex(long token, Effects effects) {
-        observed.requestReadIndex(token, new Tap(effects));
+    public void requestReadIndex(long token, @Nullable PeerId follower, Effects effects) {
+        observed.requestReadIndex(token, follower, new Tap(effects));
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.paxos.PaxosMessage;
+import io.fluxkeeper.core.consensus.zab.ZabMessage;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.Replica;
@@ -636,6 +638,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     public void received(PeerId from, long link, PeerMessage message) {
         if (message instanceof ReplicaMessage.ForwardedRequest request) {
             requireKnown(request.payload());
+        }
+        boolean report = message instanceof ZabMessage.Stored || message instanceof PaxosMessage.Stored;
+        if (report && knows < SemanticsVersion.EARLY_COMMIT) {
+            throw new Violation("no unknown messages", "%s cannot read %s from %s", id, message, from);
         }
         input(new Input.Received(from, link, message));
     }

@@ -9,6 +9,7 @@ public abstract class Follower {
     private boolean voter;
     private Zxid sent;
     private Zxid acked;
+    private Zxid storedSent = Zxid.ZERO;
     private final SendWindow window = new SendWindow();
     private long heardAt;
     private boolean diskLow;
@@ -85,6 +86,15 @@ public abstract class Follower {
     public final void acked(Zxid last) {
         acked = Zxid.max(acked, last);
         window.arrived(last);
+    }
+
+    /** The last position that the leader has reported to this follower as durable on the leader's disk. */
+    final Zxid storedSent() {
+        return storedSent;
+    }
+
+    final void storedSent(Zxid position) {
+        storedSent = position;
     }
 
     // ---- liveness

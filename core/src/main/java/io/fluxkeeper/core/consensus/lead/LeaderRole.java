@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus.lead;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
+import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Leadership;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.Role;
@@ -30,6 +31,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     private final LeaderTiming timing;
     private final TreeMap<PeerId, F> followers = new TreeMap<>();
     private final QuorumPings pings;
+    private final EarlyCommit earlyCommit;
     private final LeaderTransfer<F> leaderTransfer;
     private final JointConsensus members;
     private final PeerHealth health;
@@ -41,6 +43,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         this.peer = peer;
         this.timing = timing;
         pings = new QuorumPings(peer, this, timing.pingTicks());
+        earlyCommit = new EarlyCommit(peer, this);
         leaderTransfer = new LeaderTransfer<>(peer, this, timing.handOverTicksMax());
         members = new JointConsensus(peer, this);
         slowDisk = new SlowDiskDetector(timing.diskStallTicks());
@@ -128,6 +131,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     protected final QuorumPings pings() {
         return pings;
+    }
+
+    public final EarlyCommit earlyCommit() {
+        return earlyCommit;
     }
 
     // ---- followers
@@ -255,6 +262,13 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return follower != null && follower.isServing();
     }
 
+    /** Whether this leader and that one follower are a quorum, in every voter set of the current configuration. */
+    final boolean isQuorumWith(PeerId id) {
+        return isServing()
+                && isServedVoter(id)
+                && peer.voterTracker.quorum().isReachedWhere(voter -> voter.equals(id) || voter.equals(peer.self()));
+    }
+
     final boolean hasAcked(PeerId id, Zxid position) {
         F follower = voter(id);
         return follower != null && !position.isAfter(follower.acked());
@@ -318,8 +332,13 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     @Override
-    public final void requestReadIndex(long token) {
-        pings.request(token);
+    public final void requestReadIndex(long token, @Nullable PeerId follower) {
+        if (follower != null && isQuorumWith(follower)) {
+            // Since the read began, both peers have been in this leadership, so no newer leader had a quorum by then.
+            peer.emit(new Effect.ReadIndexReady(token, earlyCommit.possiblyCommitted()));
+        } else {
+            pings.request(token);
+        }
     }
 
     @Override
@@ -361,6 +380,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         }
         pings.tick();
         members.tick();
+        earlyCommit.tick();
         if (isServing() && peer.isDiskLow() && othersHaveDiskSpace()) {
             leaderTransfer.begin(null);
         }
@@ -401,6 +421,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         for (F follower : List.copyOf(followers.values())) {
             sendTo(follower);
         }
+        earlyCommit.endOfBatch();
         leaderTransfer.endOfBatch();
     }
 }

@@ -33,10 +33,10 @@ public final class QuorumPings {
         return round + 1;
     }
 
-    /** Takes the current commit position as the read index. The next ping round confirms it. */
+    /** Takes the last entry that can be committed by now as the read index. The next ping round confirms it. */
     void request(long token) {
         if (leading.isServing()) {
-            reads.request(token, peer.log().committed());
+            reads.request(token, leading.earlyCommit().possiblyCommitted());
         } else {
             peer.emit(new Effect.ReadIndexLost(token));
         }

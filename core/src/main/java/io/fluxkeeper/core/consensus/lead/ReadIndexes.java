@@ -27,7 +27,7 @@ public final class ReadIndexes {
     /**
      * Queues a request for the next ping round.
      *
-     * @param index the current commit position
+     * @param index the last entry that can be committed by now
      */
     public void request(long token, Zxid index) {
         waiting.add(new Read(token, index));

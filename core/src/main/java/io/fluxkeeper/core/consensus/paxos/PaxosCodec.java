@@ -35,6 +35,7 @@ public final class PaxosCodec implements PeerMessageCodec {
     private static final int ADMIT = 143;
     private static final int TAKE_OVER = 144;
     private static final int MEMBERSHIP_STATE = 145;
+    private static final int STORED = 146;
     private static final int HEALTH_REPORT = 170;
 
     private static final int VOTE_BYTES_MIN = 20;
@@ -89,6 +90,7 @@ public final class PaxosCodec implements PeerMessageCodec {
                 new PaxosMessage.Join(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readBoolean());
             case ACCEPT -> new PaxosMessage.Accept(readSession(in), readZxid(in), readPayloads(in));
             case ACCEPTED -> new PaxosMessage.Accepted(readSession(in), readZxid(in));
+            case STORED -> new PaxosMessage.Stored(readSession(in), readZxid(in));
             case DECIDED -> new PaxosMessage.Decided(readSession(in), readZxid(in), in.readLong(), in.readBoolean());
             case ADMIT -> new PaxosMessage.Admit(readSession(in));
             case TAKE_OVER -> new PaxosMessage.TakeOver(readSession(in));
@@ -218,6 +220,11 @@ public final class PaxosCodec implements PeerMessageCodec {
         @Override
         public void onAccepted(PeerId from, PaxosMessage.Accepted accepted) {
             tagged(ACCEPTED, accepted.session()).writeLong(accepted.last().value());
+        }
+
+        @Override
+        public void onStored(PeerId from, PaxosMessage.Stored stored) {
+            tagged(STORED, stored.session()).writeLong(stored.last().value());
         }
 
         @Override

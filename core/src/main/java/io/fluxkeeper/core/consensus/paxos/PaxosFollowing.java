@@ -38,6 +38,9 @@ final class PaxosFollowing implements PaxosRole {
     /** The last decided slot at the time this follower joined the leader. */
     private Zxid joinedAt = Zxid.ZERO;
 
+    /** The last slot that the leader has reported as durably accepted. */
+    private Zxid leaderStored = Zxid.ZERO;
+
     private int accepted;
 
     private enum Phase {
@@ -216,6 +219,21 @@ final class PaxosFollowing implements PaxosRole {
         }
     }
 
+    @Override
+    public void onStored(PeerId from, PaxosMessage.Stored stored) {
+        if (isCurrentSession(from, stored.session())) {
+            leaderStored = Zxid.max(leaderStored, stored.last());
+            decideEarly();
+        }
+    }
+
+    /** Decides the slots whose values both this peer and the leader have durably accepted under this ballot. */
+    private void decideEarly() {
+        if (phase == Phase.SERVING) {
+            peer.log.decide(Zxid.min(leaderStored, peer.log.durableRunEnd()), ballot);
+        }
+    }
+
     // ---- snapshot transfer
 
     @Override
@@ -266,6 +284,7 @@ final class PaxosFollowing implements PaxosRole {
 
     @Override
     public void persisted() {
+        decideEarly();
         if (phase == Phase.INSTALLING && !peer.log.isInstalling()) {
             join();
         }

@@ -16,7 +16,7 @@ import java.util.List;
  *   phase 1     C → P   Prepare [1a]          P → C   Promise [1b] | Nack
  *               C → P   Fetch                 P → C   Learn | Snap
  *   phase 2     L → F   Accept [2a], Snap     F → L   Join, Accepted [2b] | Nack
- *               L → F   Decided
+ *               L → F   Stored, Decided
  *   any time    L → F   Heartbeat, Admit, TakeOver
  *               F → L   Pong
  * </pre>
@@ -66,6 +66,8 @@ public sealed interface PaxosMessage extends PeerMessage {
         default void onAccept(PeerId from, Accept accept) {}
 
         default void onAccepted(PeerId from, Accepted accepted) {}
+
+        default void onStored(PeerId from, Stored stored) {}
 
         default void onDecided(PeerId from, Decided decided) {}
 
@@ -283,6 +285,23 @@ public sealed interface PaxosMessage extends PeerMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAccepted(from, this);
+        }
+    }
+
+    /**
+     * The leader's own phase 2b: it has durably accepted its values for all slots up to {@code last}. It forms a quorum
+     * with the receiver, so the values are chosen as soon as the receiver has durably accepted them too.
+     */
+    record Stored(PaxosFollowerSession session, Zxid last) implements PaxosMessage {
+        /** The message names only slots that are durable already. */
+        @Override
+        public When when() {
+            return When.NOW;
+        }
+
+        @Override
+        public void handledBy(PeerId from, Handler role) {
+            role.onStored(from, this);
         }
     }
 

@@ -70,6 +70,14 @@ final class Replication {
     void endOfBatch(PaxosFollower follower) {
         if (pump(follower)) {
             sendDecided(follower);
+            sendStored(follower);
+        }
+    }
+
+    private void sendStored(PaxosFollower follower) {
+        Zxid stored = leading.earlyCommit().nextReport(follower);
+        if (stored != null) {
+            peer.send(follower.id(), new PaxosMessage.Stored(follower.session, stored));
         }
     }
 
@@ -84,7 +92,7 @@ final class Replication {
         peer.log.retention().sent(follower.id(), follower.sent());
         Zxid last = Zxid.min(peer.log.decided(), follower.sent());
         boolean serve = !follower.serves && leading.isServing() && follower.isCaughtUp();
-        if (serve || last.isAfter(follower.decidedSent)) {
+        if (serve || last.isAfter(follower.decidedSent) && leading.earlyCommit().isWorthSending(follower, last)) {
             follower.serves |= serve;
             follower.decidedSent = last;
             long chain = peer.log.history().chainAt(last).orElseThrow();

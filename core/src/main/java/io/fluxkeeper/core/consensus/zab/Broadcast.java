@@ -116,14 +116,19 @@ final class Broadcast {
         }
     }
 
+    /** Tells the follower what it may commit, now or after its own fsync. */
     void sendCommit(ZabFollower follower) {
         if (follower.phase != Phase.UP_TO_DATE) {
             return;
         }
         Zxid committed = Zxid.min(peer.log.committed(), follower.sent());
-        if (committed.isAfter(follower.commitSent)) {
+        if (committed.isAfter(follower.commitSent) && leading.earlyCommit().isWorthSending(follower, committed)) {
             follower.commitSent = committed;
             peer.sendNow(follower.id(), new ZabMessage.Commit(leading.sessionOf(follower), committed));
+        }
+        Zxid stored = leading.earlyCommit().nextReport(follower);
+        if (stored != null) {
+            peer.sendNow(follower.id(), new ZabMessage.Stored(leading.sessionOf(follower), stored));
         }
     }
 }

@@ -40,6 +40,7 @@ public final class ZabCodec implements PeerMessageCodec {
     private static final int MEMBERSHIP_STATE = 21;
     private static final int LOG_OFFER = 22;
     private static final int LOG_REQUEST = 23;
+    private static final int STORED = 24;
     private static final int HEALTH_REPORT = 40;
 
     @Override
@@ -97,6 +98,7 @@ public final class ZabCodec implements PeerMessageCodec {
             case UP_TO_DATE -> new ZabMessage.UpToDate(readSession(in), readZxid(in));
             case PROPOSALS -> new ZabMessage.Proposals(readSession(in), EntryCodec.read(in));
             case ACK -> new ZabMessage.Ack(readSession(in), readZxid(in));
+            case STORED -> new ZabMessage.Stored(readSession(in), readZxid(in));
             case COMMIT -> new ZabMessage.Commit(readSession(in), readZxid(in));
             case PING -> new ZabMessage.Ping(readSession(in), in.readLong());
             case PONG -> new ZabMessage.Pong(readSession(in), in.readLong(), in.readBoolean());
@@ -260,6 +262,11 @@ public final class ZabCodec implements PeerMessageCodec {
         @Override
         public void onAck(PeerId from, ZabMessage.Ack ack) {
             tagged(ACK, ack.session(), ack.last());
+        }
+
+        @Override
+        public void onStored(PeerId from, ZabMessage.Stored stored) {
+            tagged(STORED, stored.session(), stored.last());
         }
 
         @Override

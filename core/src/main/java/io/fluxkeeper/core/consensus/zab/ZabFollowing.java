@@ -47,6 +47,9 @@ final class ZabFollowing implements ZabRole {
     /** The leader's commit position, which may be ahead of the entries received. */
     private Zxid leaderCommitted = Zxid.ZERO;
 
+    /** The last entry that the leader has reported as durable on its disk. */
+    private Zxid leaderStored = Zxid.ZERO;
+
     private enum Phase {
         /** FOLLOWERINFO sent. */
         DISCOVERY,
@@ -400,6 +403,19 @@ final class ZabFollowing implements ZabRole {
         commit(commit.last());
     }
 
+    @Override
+    public void onStored(PeerId from, ZabMessage.Stored stored) {
+        if (isCurrentSession(from, stored.session()) && expects(Phase.SERVING, "STORED")) {
+            leaderStored = Zxid.max(leaderStored, stored.last());
+            commitEarly();
+        }
+    }
+
+    /** Commits the entries that are durable both here and at the leader. */
+    private void commitEarly() {
+        peer.log.commit(Zxid.min(leaderStored, peer.log.durable()));
+    }
+
     /** Commits only up to the end of the local log, because UPTODATE may cover entries that are still in flight. */
     private void commit(Zxid committed) {
         leaderCommitted = Zxid.max(leaderCommitted, committed);
@@ -512,7 +528,9 @@ final class ZabFollowing implements ZabRole {
     public void onMembershipStatus(PeerId other) {}
 
     @Override
-    public void persisted() {}
+    public void persisted() {
+        commitEarly();
+    }
 
     // The following messages are addressed to a leader, so a follower ignores them.
 

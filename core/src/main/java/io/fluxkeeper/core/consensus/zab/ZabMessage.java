@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   synchronize   L → F      Diff | Trunc | Snap, Proposals..., NewLeader [NEWLEADER]
  *                 F → L      TruncRefused, SyncProgress..., AckNewLeader [ACK-LD]
  *                 L → F      UpToDate [COMMIT-LD]
- *   broadcast     L → F      Proposals [PROPOSE], Commit [COMMIT]
+ *   broadcast     L → F      Proposals [PROPOSE], Stored, Commit [COMMIT]
  *                 F → L      Ack [ACK]
  *   any time      L → F      Ping, Admit, TakeOver
  *                 F → L      Pong
@@ -70,6 +70,9 @@ public sealed interface ZabMessage extends PeerMessage {
         void onProposals(PeerId from, Proposals proposals);
 
         void onAck(PeerId from, Ack ack);
+
+        /** Only a follower has a use for this message. */
+        default void onStored(PeerId from, Stored stored) {}
 
         void onCommit(PeerId from, Commit commit);
 
@@ -250,6 +253,17 @@ public sealed interface ZabMessage extends PeerMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAck(from, this);
+        }
+    }
+
+    /**
+     * All entries up to {@code last} are durable at the leader, which forms a quorum with the receiver. So they are
+     * committed as soon as they are durable at the receiver.
+     */
+    record Stored(ZabFollowerSession session, Zxid last) implements ZabMessage {
+        @Override
+        public void handledBy(PeerId from, Handler role) {
+            role.onStored(from, this);
         }
     }
 

@@ -211,7 +211,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     public void onReadIndexRequest(PeerId from, long link, ReadIndexRequest message) {
         long token = ++lastToken;
         requesters.put(token, new ReadIndexRequester(from, link, message.token()));
-        context.broadcast.requestReadIndex(token, context.effects);
+        context.broadcast.requestReadIndex(token, from, context.effects);
     }
 
     /**
@@ -221,7 +221,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     public void whenLeadershipConfirmed(Runnable then) {
         long token = ++lastToken;
         leadershipChecks.put(token, then);
-        context.broadcast.requestReadIndex(token, context.effects);
+        context.broadcast.requestReadIndex(token, null, context.effects);
     }
 
     /** On the leader: handles a read index that a quorum has confirmed. */
@@ -296,7 +296,7 @@ public final class ReadProcessor implements ReplicaProcessor {
         if (context.isLeading()) {
             long own = ++lastToken;
             requesters.put(own, new ReadIndexRequester(null, 0, token));
-            context.broadcast.requestReadIndex(own, context.effects);
+            context.broadcast.requestReadIndex(own, null, context.effects);
         } else if (context.isFollowing()) {
             context.sendToLeader(new ReadIndexRequest(context.status.epoch(), token));
         }

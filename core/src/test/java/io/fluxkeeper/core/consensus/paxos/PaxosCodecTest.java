@@ -62,6 +62,7 @@ class PaxosCodecTest extends PeerMessageCodecContract {
                 new PaxosMessage.Accept(BOND, SLOT, List.of(BroadcastCluster.bytes("a"), new byte[0])),
                 new PaxosMessage.Accepted(BOND, SLOT),
                 new PaxosMessage.Decided(BOND, SLOT, -1, true),
+                new PaxosMessage.Stored(BOND, SLOT),
                 new PaxosMessage.Admit(BOND),
                 new PaxosMessage.TakeOver(BOND));
     }

@@ -52,6 +52,7 @@ class ZabCodecTest extends PeerMessageCodecContract {
                 new ZabMessage.Proposals(BOND, List.of()),
                 proposals(),
                 new ZabMessage.Ack(BOND, LAST),
+                new ZabMessage.Stored(BOND, LAST),
                 new ZabMessage.Commit(BOND, LAST),
                 new ZabMessage.Ping(BOND, 8),
                 new ZabMessage.Pong(BOND, 8, false),

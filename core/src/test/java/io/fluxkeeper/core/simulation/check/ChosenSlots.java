@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * I3 for Multi-Paxos: a delivered value was accepted by a quorum of voters in one ballot, a chosen value stays chosen,
@@ -26,6 +27,12 @@ public final class ChosenSlots implements Checker {
         final TreeSet<PeerId> accepted = new TreeSet<>();
         /** The acceptors that were voters at that time or became voters later. */
         final TreeSet<PeerId> voters = new TreeSet<>();
+
+        /**
+         * The leader's configuration when the value reached its disk. A quorum of that one chooses the value too, since
+         * the leader commits no newer configuration whose majority lacks it. The early commit relies on this.
+         */
+        @Nullable JointConfig storedIn;
 
         Proposal(byte[] payload) {
             this.payload = payload;
@@ -74,6 +81,9 @@ public final class ChosenSlots implements Checker {
                 .computeIfAbsent(vote.slot(), slot -> new TreeMap<>())
                 .computeIfAbsent(vote.ballot(), ballot -> new Proposal(vote.payload()));
         proposal.accepted.add(peer);
+        if (peer.equals(proposerOf(vote.ballot())) && proposal.storedIn == null) {
+            proposal.storedIn = members.computeIfAbsent(vote.ballot(), ballot -> known.get(peer));
+        }
         count(vote.slot(), vote.ballot(), proposal);
     }
 
@@ -82,9 +92,13 @@ public final class ChosenSlots implements Checker {
                 .filter(peer -> disks.get(peer).membership() == Membership.FOUNDED)
                 .forEach(proposal.voters::add);
         JointConfig needed = members.computeIfAbsent(ballot, b -> known.get(proposerOf(b)));
-        if (needed != null && Majorities.areReached(Majorities.demanded(List.of(needed)), proposal.voters)) {
+        if (isQuorum(proposal.voters, needed) || isQuorum(proposal.voters, proposal.storedIn)) {
             choose(slot, new Chosen(ballot, proposal.payload));
         }
+    }
+
+    private static boolean isQuorum(TreeSet<PeerId> voters, @Nullable JointConfig config) {
+        return config != null && Majorities.areReached(Majorities.demanded(List.of(config)), voters);
     }
 
     private void choose(Zxid slot, Chosen value) {

@@ -37,6 +37,8 @@ public final class DurableBeforeMessage implements Checker {
     private static boolean isKept(Disk disk, PeerMessage message) {
         if (message instanceof ZabMessage.Ack ack) {
             return disk.reaches(ack.last());
+        } else if (message instanceof ZabMessage.Stored stored) {
+            return disk.reaches(stored.last());
         } else if (message instanceof ZabMessage.AckNewLeader ack) {
             return disk.reaches(ack.last())
                     && disk.currentEpoch() >= ack.session().epoch();
@@ -63,6 +65,8 @@ public final class DurableBeforeMessage implements Checker {
         } else if (message instanceof PaxosMessage.Join join) {
             told.put(new Stay(from, join.session()), join.decided());
             return promised >= join.session().ballot().number() && disk.reaches(join.decided());
+        } else if (message instanceof PaxosMessage.Stored stored) {
+            return disk.hasAccepted(stored.last(), stored.session().ballot().number());
         } else if (message instanceof PaxosMessage.Accepted accepted) {
             return promised >= accepted.session().ballot().number() && hasAccepted(from, disk, accepted);
         }

@@ -498,6 +498,7 @@ public final class Mutants {
                     DURABILITY,
                     AGREEMENT,
                     ELECTIONS,
+                    EarlyCommitMutants.ALL,
                     SESSIONS,
                     CLIENTS,
                     LINES,

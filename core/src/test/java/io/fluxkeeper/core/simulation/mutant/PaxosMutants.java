@@ -184,7 +184,8 @@ public final class PaxosMutants {
 
     /** All mutants for Multi-Paxos, with those of the algorithm itself first. */
     public static final List<Mutant> ALL = Stream.concat(
-                    Stream.of(DURABILITY, AGREEMENT, RepairMutants.OF_PAXOS).flatMap(List::stream),
+                    Stream.of(DURABILITY, AGREEMENT, EarlyCommitMutants.OF_PAXOS, RepairMutants.OF_PAXOS)
+                            .flatMap(List::stream),
                     Mutants.ALL.stream().filter(PaxosMutants::isShared).map(PaxosMutants::withOurCheckers))
             .toList();
 
