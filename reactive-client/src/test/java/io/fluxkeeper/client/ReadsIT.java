@@ -260,6 +260,7 @@ class ReadsIT {
     @Test
     @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void remainingOperationsRoundTrip() {
+        server.scriptStatusRequests();
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.Created> created =
                 call(client.raw().create("/a-", new byte[] {1}, CreateMode.EPHEMERAL_SEQUENTIAL));

@@ -47,6 +47,7 @@ final class TestServer implements AutoCloseable {
     private final List<RSocket> connections = new CopyOnWriteArrayList<>();
     private volatile @Nullable String dataMimeType;
     private volatile boolean listening;
+    private volatile boolean answersTiming = true;
     private @Nullable CloseableChannel channel;
     private int port;
 
@@ -121,6 +122,11 @@ final class TestServer implements AutoCloseable {
         }
     }
 
+    /** Leaves all status requests to the test, also those that the client could use to time this peer. */
+    void scriptStatusRequests() {
+        answersTiming = false;
+    }
+
     /** Asserts that no unexpected request has arrived. */
     void expectNothing() {
         assertThat(received).extracting(each -> each.request).isEmpty();
@@ -181,6 +187,9 @@ final class TestServer implements AutoCloseable {
     private final class Script implements RSocket {
         private final int connection;
 
+        /** Whether the client has asked for a session or a status here. Further status requests only time the peer. */
+        private volatile boolean greeted;
+
         Script(int connection) {
             this.connection = connection;
         }
@@ -194,6 +203,13 @@ final class TestServer implements AutoCloseable {
             if (next.request instanceof ClientRequest.ListMembers) { // the client polls this in every test
                 return Mono.just(
                         DefaultPayload.create(CODEC.write(new ServerReply.Members(Zxid.ZERO, null, List.of()))));
+            }
+            boolean asksStatus = next.request instanceof ClientRequest.EnsembleStatus;
+            if (asksStatus && greeted && answersTiming) {
+                return Mono.just(DefaultPayload.create(CODEC.write(ClientFixture.status(1, Zxid.ZERO))));
+            }
+            if (asksStatus || next.request instanceof ClientRequest.OpenSession) {
+                greeted = true;
             }
             return Mono.create(sink -> {
                 next.one = sink;

@@ -3,8 +3,10 @@ package io.fluxkeeper.client.connection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /**
  * The addresses to try. The configured addresses are shuffled once per client, to spread clients over the peers, and
@@ -51,11 +53,17 @@ public final class Addresses {
     }
 
     /**
-     * The peer that this client prefers: the first in the shuffled order. Each client shuffles independently, so each
-     * peer is preferred by about the same number of clients.
+     * The peer that this client prefers: the first in the order. Each client shuffles independently, so equally near
+     * peers are preferred by about the same number of clients.
      */
     public Address preferred() {
         return order.get(0);
+    }
+
+    /** Moves these addresses behind the others, and continues the rotation after the connected peer. */
+    public void putLast(Set<Address> far, Address connected) {
+        order.sort(Comparator.comparing(far::contains));
+        next = (order.indexOf(connected) + 1) % order.size();
     }
 
     /** Restarts the rotation at the preferred peer. */

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.SessionState;
+import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
@@ -72,6 +73,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final SessionAttacher attacher;
     private final Addresses addresses;
     private final PreferredPeerReturn preferredPeerReturn;
+    private final PeerDistances distances;
     private final PeerDiscovery peerDiscovery;
     private final Heartbeats heartbeats;
     private final WritePipeline writes;
@@ -147,7 +149,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
         this.preferredPeerReturn =
-                new PreferredPeerReturn(loop, options, addresses.preferred(), random, this::returnToPreferredPeer);
+                new PreferredPeerReturn(loop, options, addresses, random, this::returnToPreferredPeer);
+        this.distances = new PeerDistances(loop, options, addresses, this::onReordered);
         this.peerDiscovery = new PeerDiscovery(loop, addresses, options.learnsPeers());
         this.attacher = new SessionAttacher(loop, connector, addresses, options, newBackoff(), this);
     }
@@ -484,6 +487,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             atLeast = null; // any stale state will do, also an older one than the last peer had
         } else {
             preferredPeerReturn.attached(attached.address());
+            distances.attached(attached);
         }
         peerDiscovery.attached(attached);
         seenOnConnection = Zxid.ZERO;
@@ -579,6 +583,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         LOG.info("{} disconnects from {}: {}{}", name(), left.address(), why, cause == null ? "" : ": " + cause);
         link = null;
         preferredPeerReturn.stop();
+        distances.stop();
         peerDiscovery.stop();
         heartbeats.detached();
         writes.detached();
@@ -598,6 +603,13 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         addresses.startOver();
         detach("returning to the preferred peer", null);
         return true;
+    }
+
+    /** Leaves a far peer at once if possible, and otherwise whenever the client next looks for its preferred peer. */
+    private void onReordered(Address connected, boolean isFar) {
+        if (!isFar || !returnToPreferredPeer()) {
+            preferredPeerReturn.attached(connected);
+        }
     }
 
     /** Fails over to the next peer. */
@@ -691,6 +703,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         link = null;
         attacher.stop();
         preferredPeerReturn.stop();
+        distances.stop();
         peerDiscovery.stop();
         staleReads.close();
         deadlines.end();

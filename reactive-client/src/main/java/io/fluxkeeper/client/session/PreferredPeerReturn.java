@@ -3,6 +3,7 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.client.ClientOptions;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
+import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.ClientLoop;
 import java.time.Duration;
 import java.util.Random;
@@ -11,7 +12,7 @@ import reactor.core.Disposable;
 
 /**
  * Moves a client back to its preferred peer once that peer is serving again. Otherwise the clients of a restarted peer
- * would stay on the other peers forever. Each client prefers a random peer, which spreads the load. Confined to the
+ * would stay on the other peers forever. Each client prefers a random one of its nearest peers. Confined to the
  * client's event loop.
  */
 final class PreferredPeerReturn {
@@ -35,24 +36,24 @@ final class PreferredPeerReturn {
 
     private final ClientLoop loop;
     private final ClientOptions options;
-    private final Address preferred;
+    private final Addresses addresses;
     private final Random random;
     private final Migrator migrator;
 
     private Duration pause = PAUSE_MIN;
     private @Nullable Disposable next;
 
-    PreferredPeerReturn(ClientLoop loop, ClientOptions options, Address preferred, Random random, Migrator migrator) {
+    PreferredPeerReturn(ClientLoop loop, ClientOptions options, Addresses addresses, Random random, Migrator migrator) {
         this.loop = loop;
         this.options = options;
-        this.preferred = preferred;
+        this.addresses = addresses;
         this.random = random;
         this.migrator = migrator;
     }
 
     void attached(Address peer) {
         stop();
-        if (peer.equals(preferred)) {
+        if (peer.equals(addresses.preferred())) {
             next = loop.after(pause, () -> pause = PAUSE_MIN);
         } else {
             scheduleProbe();
@@ -73,7 +74,7 @@ final class PreferredPeerReturn {
     }
 
     private void probe() {
-        next = StatusRequest.query(options, options.connectTimeout(), loop.another(), preferred)
+        next = StatusRequest.query(options, options.connectTimeout(), loop.another(), addresses.preferred())
                 .subscribe(peer -> loop.execute(() -> onProbeResult(peer)));
     }
 

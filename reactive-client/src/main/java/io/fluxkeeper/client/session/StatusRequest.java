@@ -17,6 +17,7 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
@@ -30,6 +31,10 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     private final Connector connector;
     private final Duration queryTimeout;
     private final Address address;
+
+    /** Receives the round-trip times of a peer that serves; null if they are not wanted. */
+    private final @Nullable Consumer<RoundTrips> timed;
+
     private final List<ClientRequest.Authenticate> credentials;
 
     /**
@@ -47,6 +52,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
             Duration queryTimeout,
             ClientLoop loop,
             Address address,
+            @Nullable Consumer<RoundTrips> timed,
             CoreSubscriber<? super PeerStatus> actual) {
         super(actual);
         this.loop = loop;
@@ -54,6 +60,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
                 new Connector(loop, queryTimeout, options.keepAlive(), options.keepAliveTimeout(), options.tls());
         this.queryTimeout = queryTimeout;
         this.address = address;
+        this.timed = timed;
         this.credentials = options.proofs();
     }
 
@@ -72,10 +79,24 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
      * unavailable peer does not abort the queries of the other peers.
      */
     static Mono<PeerStatus> query(ClientOptions options, Duration queryTimeout, ClientLoop loop, Address address) {
+        return query(options, queryTimeout, loop, address, null);
+    }
+
+    /** Queries one peer's status and, if the peer serves, passes on its round-trip times before the result. */
+    static Mono<PeerStatus> time(ClientOptions options, ClientLoop loop, Address address, Consumer<RoundTrips> timed) {
+        return query(options, options.connectTimeout(), loop, address, timed);
+    }
+
+    private static Mono<PeerStatus> query(
+            ClientOptions options,
+            Duration queryTimeout,
+            ClientLoop loop,
+            Address address,
+            @Nullable Consumer<RoundTrips> timed) {
         return new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super PeerStatus> actual) {
-                StatusRequest request = new StatusRequest(options, queryTimeout, loop, address, actual);
+                StatusRequest request = new StatusRequest(options, queryTimeout, loop, address, timed, actual);
                 actual.onSubscribe(request);
                 loop.execute(request::begin);
             }
@@ -156,6 +177,20 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
 
     @Override
     public void onReply(ServerReply.Status status, int attempt) {
+        Consumer<RoundTrips> wanted = timed;
+        if (wanted == null || link == null || !status.serving()) {
+            answered(status);
+            return;
+        }
+        RoundTrips.measure(loop, link, trips -> {
+            if (trips != null) {
+                wanted.accept(trips);
+            }
+            answered(status);
+        });
+    }
+
+    private void answered(ServerReply.Status status) {
         stop();
         succeed(new PeerStatus(address.toString(), status, null));
     }

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -37,6 +38,11 @@ final class Network {
     private final Set<Wire> wires = new LinkedHashSet<>();
     private final Map<VirtualLoop, Runnable> pendingFaults = new HashMap<>();
 
+    /** The zone of each machine that has one, and the extra delay between two zones. */
+    private Map<String, Integer> zones = Map.of();
+
+    private long zoneDelayNanos;
+
     Network(Timeline timeline, RandomGenerator random) {
         this.timeline = timeline;
         this.random = random;
@@ -46,6 +52,16 @@ final class Network {
     long latencyNanos() {
         return LATENCY_NANOS_MIN
                 + random.nextLong(random.nextInt(LATE_ONE_IN) == 0 ? LATE_TIMES * spreadNanos : spreadNanos);
+    }
+
+    void separate(Map<String, Integer> zoneByMachine, long delayNanos) {
+        zones = Map.copyOf(zoneByMachine);
+        zoneDelayNanos = delayNanos;
+    }
+
+    /** The fixed part of a message's delay, which is zero within a zone. */
+    long distanceNanos(String one, String other) {
+        return Objects.equals(zones.get(one), zones.get(other)) ? 0 : zoneDelayNanos;
     }
 
     boolean isCutOff(String machine) {

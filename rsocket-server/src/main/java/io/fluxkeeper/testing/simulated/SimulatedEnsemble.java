@@ -196,6 +196,15 @@ public final class SimulatedEnsemble {
         return peers.host(peer).process().machine();
     }
 
+    /**
+     * Delays all messages between zones.
+     *
+     * @param zones the zone of each peer ("peer 1") and process, by name; the other machines share one more zone
+     */
+    void separate(Map<String, Integer> zones, Duration oneWay) {
+        world.network().separate(zones, Timeline.nanosOf(oneWay));
+    }
+
     /** Ends all network partitions. */
     public void heal() {
         world.network().heal();

@@ -13,9 +13,11 @@ final class Wire {
     private final VirtualLoop from;
     private final VirtualLoop to;
     private final Runnable ended;
-    private final ArrayDeque<Runnable> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<Message> inFlight = new ArrayDeque<>();
     private boolean deliveryScheduled;
     private boolean closed;
+
+    private record Message(long earliestNanos, Runnable arrival) {}
 
     Wire(Timeline timeline, Network network, VirtualLoop from, VirtualLoop to, Runnable ended) {
         this.timeline = timeline;
@@ -32,7 +34,7 @@ final class Wire {
     /** Sends a message, represented by the task that runs at the receiver when the message arrives. */
     void send(Runnable arrival) {
         if (!closed) {
-            inFlight.add(arrival);
+            inFlight.add(new Message(timeline.nanos() + network.distanceNanos(from.machine(), to.machine()), arrival));
             network.sent(from);
             scheduleDelivery();
         }
@@ -58,17 +60,19 @@ final class Wire {
     void scheduleDelivery() {
         if (!deliveryScheduled && !inFlight.isEmpty()) {
             deliveryScheduled = true;
-            timeline.after(network.latencyNanos(), this::arrive);
+            long travelNanos = Math.max(0, inFlight.element().earliestNanos() - timeline.nanos());
+            timeline.after(travelNanos + network.latencyNanos(), this::arrive);
         }
     }
 
     private void arrive() {
         deliveryScheduled = false;
         if (network.connects(from.machine(), to.machine())) {
-            while (!inFlight.isEmpty()) {
-                to.run(inFlight.remove());
+            while (!inFlight.isEmpty() && inFlight.element().earliestNanos() <= timeline.nanos()) {
+                to.run(inFlight.remove().arrival());
             }
-            if (closed) {
+            scheduleDelivery();
+            if (closed && inFlight.isEmpty()) {
                 network.forget(this);
             }
         }

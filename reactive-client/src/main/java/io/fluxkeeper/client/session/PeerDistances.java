@@ -1,0 +1,123 @@
+package io.fluxkeeper.client.session;
+
+import io.fluxkeeper.client.ClientOptions;
+import io.fluxkeeper.client.connection.Address;
+import io.fluxkeeper.client.connection.Addresses;
+import io.fluxkeeper.client.connection.ClientLoop;
+import io.fluxkeeper.client.connection.Link;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+
+/**
+ * Finds out which configured peers are clearly farther away than others, as in another zone, and puts them last. The
+ * other peers keep their random order, so clients still spread over them. Confined to the client's event loop.
+ */
+final class PeerDistances {
+    /** The delay before the first survey, which spares short-lived programs, and before a survey that confirms one. */
+    static final Duration PAUSE_SHORT = Duration.ofSeconds(1);
+
+    /** A survey without a final result is repeated after this time, which doubles up to {@link #PAUSE_MAX}. */
+    static final Duration PAUSE_LONG = Duration.ofSeconds(30);
+
+    private static final Duration PAUSE_MAX = Duration.ofHours(1);
+
+    /** Receives the result of a survey that has changed the order of the addresses. */
+    interface Listener {
+        void onReordered(Address connected, boolean isFar);
+    }
+
+    private final ClientLoop loop;
+    private final ClientOptions options;
+    private final Addresses addresses;
+    private final Listener listener;
+
+    /** The timer or the survey in progress. */
+    private Disposable work = Disposables.disposed();
+
+    private @Nullable Link link;
+    private Duration pause = PAUSE_LONG;
+
+    /** The far peers that the last survey found, if the next survey has yet to confirm them. */
+    private @Nullable Set<Address> suspected;
+
+    private boolean known;
+
+    PeerDistances(ClientLoop loop, ClientOptions options, Addresses addresses, Listener listener) {
+        this.loop = loop;
+        this.options = options;
+        this.addresses = addresses;
+        this.listener = listener;
+        this.known = options.addresses().size() == 1;
+    }
+
+    void attached(Link attached) {
+        stop();
+        link = attached;
+        if (!known) {
+            work = loop.after(PAUSE_SHORT, () -> RoundTrips.measure(loop, attached, own -> timed(attached, own)));
+        }
+    }
+
+    /** Stops measuring until the next {@link #attached} call. */
+    void stop() {
+        link = null;
+        suspected = null;
+        work.dispose();
+    }
+
+    /** Spares the other peers a connection if none of them can be clearly nearer. */
+    private void timed(Link from, @Nullable RoundTrips own) {
+        if (from == link && (own == null || !own.isNearby())) {
+            survey(from);
+        }
+    }
+
+    /** The connected peer gets a new connection too, because the client's own requests would delay the samples. */
+    private void survey(Link from) {
+        Map<Address, RoundTrips> times = new ConcurrentHashMap<>();
+        ClientLoop apart = loop.another();
+        work = Flux.fromIterable(options.addresses())
+                .flatMap(address -> StatusRequest.time(options, apart, address, trips -> times.put(address, trips)))
+                .count()
+                .subscribe(asked -> loop.execute(() -> surveyed(from, times)));
+    }
+
+    private void surveyed(Link from, Map<Address, RoundTrips> times) {
+        if (from != link) {
+            return;
+        }
+        Set<Address> far = farOnes(times);
+        Set<Address> before = suspected;
+        suspected = null;
+        if (!far.isEmpty() && before == null) {
+            suspected = far;
+            work = loop.after(PAUSE_SHORT, () -> survey(from));
+            return;
+        }
+        boolean confirmed = far.equals(before == null ? Set.of() : before);
+        known = confirmed && times.keySet().containsAll(options.addresses());
+        if (!known) {
+            work = loop.after(pause, () -> survey(from));
+            Duration longer = pause.multipliedBy(2);
+            pause = longer.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : longer;
+        }
+        if (confirmed && !far.isEmpty()) {
+            addresses.putLast(far, from.address());
+            listener.onReordered(from.address(), far.contains(from.address()));
+        }
+    }
+
+    private static Set<Address> farOnes(Map<Address, RoundTrips> times) {
+        return times.entrySet().stream()
+                .filter(peer -> times.values().stream().anyMatch(other -> other.isClearlyNearerThan(peer.getValue())))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+}
