@@ -24,6 +24,7 @@ MAX_HEAP='-X?mx|-XX:(MaxHeapSize|M(ax|in)RAM|[+-]UseContainerSupport)'
 INITIAL_HEAP='-X?ms|-XX:((Initial|Min)HeapSize|InitialRAM)'
 YOUNG_SIZE='-Xmn|-XX:((Max)?NewSize|NewRatio|OldSize|G1(Max)?NewSizePercent)'
 FREE_RATIO='-XX:M(in|ax)HeapFreeRatio'
+TENURING='-XX:((Max|Initial)TenuringThreshold|[+-](Always|Never)Tenure)'
 
 # Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
 options=(-Dsun.misc.unsafe.memory.access=allow)
@@ -82,6 +83,8 @@ heap_sizes() {
 conflicts() {
   if has "$FREE_RATIO" "$1"; then
     has "$FREE_RATIO" "$2"
+  elif has "$TENURING" "$1"; then
+    has "$TENURING" "$2"
   elif ! has "$INITIAL_HEAP|$YOUNG_SIZE" "$1"; then
     has "${1%%=*}=" "$2"
   elif has "$YOUNG_SIZE" "$2" || ((max_heap < SIZED_HEAP_MIN)); then

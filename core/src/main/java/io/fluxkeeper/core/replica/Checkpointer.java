@@ -27,6 +27,12 @@ final class Checkpointer {
     /** The interval between flushes while the number of dirty rows exceeds {@code CheckpointBounds.fewRows}. */
     static final int WAIT_MILLIS = 10_000;
 
+    /** A tree counts as large if it has this many times more znodes than {@code CheckpointBounds.fewRows}. */
+    private static final int LARGE_TREE_FACTOR = 32;
+
+    /** While changes trickle, a commit holds one flush, or this fraction of {@code fewRows} if that is more. */
+    private static final int TRICKLE_DIVISOR = 4;
+
     private final ReplicaContext context;
     private final CheckpointBounds bounds;
 
@@ -80,7 +86,8 @@ final class Checkpointer {
     /** Whether to flush all dirty rows now. Always true during shutdown. */
     private boolean shouldFlushRows() {
         int rows = context.state.dirtyRowCount();
-        return context.tick >= (rows <= bounds.fewRows() ? fewDueTick : manyDueTick)
+        return context.tick >= manyDueTick
+                || context.tick >= fewDueTick && (rows <= bounds.fewRows() || trickles())
                 || context.shuttingDown
                 || rows >= Math.min(bounds.rowsMax(), context.state.checkpointRowsMax())
                 || loggedBytes >= bounds.loggedBytesMax();
@@ -106,17 +113,24 @@ final class Checkpointer {
         flushedMeta = state.semanticsVersion() >= SemanticsVersion.BLOCKS_AHEAD
                 ? new StateMeta(flushedZxid, chain, state.digest())
                 : null;
+        int rowsMax = Math.min(
+                state.checkpointRowsMax(), trickles() ? bounds.fewRows() / TRICKLE_DIVISOR : Integer.MAX_VALUE);
         fewDueTick = tickIn(FLUSH_MILLIS);
         manyDueTick = tickIn(WAIT_MILLIS);
-        effects.add(new ReplicaEffect.FlushRows(new StateDelta(
-                flushedZxid,
-                chain,
-                state.digest(),
-                state.takeChanges(),
-                loggedBytes,
-                state.checkpointRowsMax(),
-                null)));
+        effects.add(new ReplicaEffect.FlushRows(
+                new StateDelta(flushedZxid, chain, state.digest(), state.takeChanges(), loggedBytes, rowsMax, null)));
         loggedBytes = 0;
+    }
+
+    /**
+     * Whether a large tree is changing at a modest rate. Its changed rows then rarely share a page, so large commits
+     * would save little, and would hold enough pages on the heap to cause long garbage collections. The rate counts
+     * rather than the number of rows, since the burst after a pause must not cause the next pause.
+     */
+    private boolean trickles() {
+        long intervals = 1 + Math.max(0, context.tick - fewDueTick) / context.ticksOf(FLUSH_MILLIS);
+        return context.state.znodeCount() > (long) LARGE_TREE_FACTOR * bounds.fewRows()
+                && context.state.tree().dirtyRowCount() <= intervals * bounds.fewRows();
     }
 
     private long tickIn(int millis) {

@@ -319,6 +319,7 @@ final class MvStateStore implements StateStore {
         store.commit();
         store.sync();
         checkOpen();
+        file.emptyPageCache();
         meta = next;
     }
 

@@ -45,8 +45,8 @@ final class StateFile extends RandomAccessStore {
     private static final int PAGE_SPLIT_BYTES = 4096;
 
     /**
-     * The page cache size, chosen to hold the inner B-tree pages. Client reads never reach the store, so a larger cache
-     * would hold only cold data.
+     * The page cache size. The cache serves one commit or scan at a time: client reads never reach the store, and pages
+     * that stayed until the next commit would only be copied by the garbage collector.
      */
     private static final int CACHE_MIB = 4;
 
@@ -92,7 +92,7 @@ final class StateFile extends RandomAccessStore {
         emptyPageCache();
     }
 
-    private void emptyPageCache() {
+    void emptyPageCache() {
         setCacheSize(CACHE_MIB); // MVStore empties the cache whenever its size is set
     }
 

@@ -56,16 +56,19 @@ final class StateFileCompactor {
             walk = null;
             return;
         }
+        int changedBytes = store.getUnsavedMemory();
+        int limit = changedBytes > 0 && !use.isUrgent() ? changedBytes : Integer.MAX_VALUE;
         if (use.excess() > 0 || use.hasHole()) {
-            store.compact(100, movedBytesMax(use.excess()));
+            store.compact(100, movedBytesMax(use.excess(), limit));
         }
         if (use.excess() <= 0 && (walk != null || use.hasHole())) {
-            walk = rewriteFrom(walk == null ? RowPosition.START : walk, movedBytesMax(use.free()));
+            walk = rewriteFrom(walk == null ? RowPosition.START : walk, movedBytesMax(use.free(), limit));
         }
     }
 
-    private static int movedBytesMax(long wastedBytes) {
-        return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, wastedBytes / 4));
+    /** @param limit keeps a small commit small, as long as that is enough to stop the file from growing */
+    private static int movedBytesMax(long wastedBytes, int limit) {
+        return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, Math.min(limit, wastedBytes / 4)));
     }
 
     /**

@@ -41,6 +41,11 @@ record StateFileUsage(long file, long state, long inUse, long free) {
         return !isSmall() && file > 2 * state;
     }
 
+    /** Whether the file is nearing three times the live size, so that compaction must not hold back. */
+    boolean isUrgent() {
+        return file > 2 * state + state / 2;
+    }
+
     /**
      * The bytes of obsolete rows in chunks that are still in use, minus a tolerated amount. The tolerated amount is a
      * quarter of the size of the live rows, so the result may be negative.

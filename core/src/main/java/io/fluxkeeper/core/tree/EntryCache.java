@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cache of recently used znodes in unpacked form, with second-chance (CLOCK) eviction. Dirty entries are never
  * evicted; the checkpointer limits their number.
+ *
+ * <p>A large cache admits only znodes that are missed repeatedly. Under scattered access, it would otherwise keep every
+ * entry just long enough for the garbage collector to copy it into the old generation, and hardly ever hit.
  */
 final class EntryCache {
     /**
@@ -18,6 +21,12 @@ final class EntryCache {
      * string object and the data's array header.
      */
     private static final int ENTRY_BYTES = 256;
+
+    /** Up to this many entries, the cache admits every znode. A power of two. */
+    static final int ADMITTED_FREELY = 1 << 14;
+
+    /** How many entries that were not admitted stay for a moment, because a request looks its znode up repeatedly. */
+    static final int PASSING_MAX = 256;
 
     private final LongSupplier bytesMax;
     private final Consumer<ZnodeEntry> beforeEviction;
@@ -28,6 +37,12 @@ final class EntryCache {
      * until it leaves this queue.
      */
     private final ArrayDeque<ZnodeEntry> queue = new ArrayDeque<>();
+
+    /** The entries that were not admitted, oldest first. */
+    private final ArrayDeque<ZnodeEntry> passing = new ArrayDeque<>();
+
+    /** The hashes of paths that were recently not admitted. Empty until the cache is large. */
+    private int[] missed = {};
 
     private long bytes;
 
@@ -53,8 +68,36 @@ final class EntryCache {
         trim();
         byPath.put(entry.path, entry);
         entry.cached = true;
-        if (!created) {
+        if (created) {
+            return;
+        }
+        if (queue.size() < ADMITTED_FREELY || wasMissedRecently(entry.path)) {
             charge(entry);
+        } else {
+            letPass(entry);
+        }
+    }
+
+    /** Also records this miss. */
+    private boolean wasMissedRecently(String path) {
+        if (missed.length == 0) {
+            missed = new int[ADMITTED_FREELY];
+        }
+        int hash = path.hashCode();
+        int slot = (hash ^ hash >>> Short.SIZE) & (missed.length - 1);
+        boolean again = missed[slot] == hash;
+        missed[slot] = hash;
+        return again;
+    }
+
+    private void letPass(ZnodeEntry entry) {
+        entry.passing = true;
+        passing.add(entry);
+        if (passing.size() > PASSING_MAX) {
+            ZnodeEntry oldest = passing.remove();
+            if (oldest.cached && !oldest.dirty) {
+                evict(oldest);
+            }
         }
     }
 
@@ -93,10 +136,10 @@ final class EntryCache {
 
     /**
      * Makes an entry evictable after its row was flushed, and updates the cache's size. A new znode that has not been
-     * used yet is evicted at once, so that a bulk load does not fill the cache.
+     * used yet is evicted at once, so that a bulk load does not fill the cache. So is one that was not admitted.
      */
     void flushed(ZnodeEntry entry) {
-        if (entry.weight == 0 && !entry.used) {
+        if (entry.passing || entry.weight == 0 && !entry.used) {
             evict(entry);
         } else {
             charge(entry);

@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
  * and the value follow.
  */
 final class Page {
+    /**
+     * A finished page keeps this fraction of its length free. A record grows by a few bytes when it is first
+     * overwritten, and without the room, scattered writes would replace every page's array.
+     */
+    static final int GROWTH_DIVISOR = 16;
+
     /** The inclusive lower bound of this page's keys. All keys in the previous page are below this bound. */
     final byte[] low;
 
@@ -66,9 +72,9 @@ final class Page {
         length = newLength;
     }
 
-    /** Drops everything from the offset on, and frees the unused capacity. */
+    /** Drops everything from the offset on, and frees most of the unused capacity. */
     void truncate(int offset) {
-        bytes = Arrays.copyOf(bytes, offset);
+        bytes = Arrays.copyOf(bytes, offset + offset / GROWTH_DIVISOR);
         length = offset;
     }
 

@@ -14,6 +14,9 @@ final class Pages {
     /** A page splits above this size. A lookup scans half a page on average. */
     static final int PAGE_BYTES_MAX = 2_048;
 
+    /** Appends fill a page only this far, so that its records can grow without a split. */
+    static final int APPENDED_BYTES_MAX = PAGE_BYTES_MAX - PAGE_BYTES_MAX / Page.GROWTH_DIVISOR;
+
     /** The fixed heap cost of a page: the page object, its node in the index, and the headers of its two arrays. */
     private static final int PAGE_OVERHEAD_BYTES = 112;
 
@@ -124,7 +127,7 @@ final class Pages {
         Page.writeHeader(scratch, shared, key.length - shared, value.size());
         scratch.writeRaw(key, shared, key.length - shared).writeRaw(value.array(), 0, value.size());
         boolean appends = page.next == null && !at.isOnRecord();
-        if (appends && page.length > 0 && page.length + scratch.size() > PAGE_BYTES_MAX) {
+        if (appends && page.length > 0 && page.length + scratch.size() > APPENDED_BYTES_MAX) {
             // Keys are probably being loaded in ascending order, so start a new page instead of splitting the full one.
             // This is done only for the last page. On other pages, inserting keys in descending order would create one
             // page per key.

@@ -37,6 +37,9 @@ final class ZnodeEntry {
     /** Maintained by {@link EntryCache}: whether this entry was used recently. */
     boolean used;
 
+    /** Maintained by {@link EntryCache}: whether this entry is cached only for the request at hand. */
+    boolean passing;
+
     /** The bytes that this entry counts against the cache's budget; 0 while the entry is not in the eviction queue. */
     long weight;
 

@@ -3,8 +3,10 @@ package io.fluxkeeper.core.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateTable;
@@ -68,5 +70,35 @@ class CheckpointerTest {
     void dirtyRowsAreFlushedAtTheRowLimitOrJournalByteLimit(int rowsMax, long loggedBytesMax) throws IOException {
         assertThat(busyPeer(SemanticsVersion.known(), new CheckpointBounds(0, rowsMax, 1 << 20, loggedBytesMax)).folded)
                 .hasSizeBetween(2, 4);
+    }
+
+    /** Here a tree is large above 256 znodes, and a tick is one flush interval. */
+    @ParameterizedTest
+    @CsvSource({"300, 1", "100, 0"})
+    void aLargeTreeGetsSmallCommitsAgainSoonAfterABurst(int znodes, int flushes) throws IOException {
+        int fewRows = 8;
+        SinglePeerOnDisk peer = new SinglePeerOnDisk(
+                files, false, SemanticsVersion.known(), 0, new CheckpointBounds(fewRows, 10_000, 1 << 20, 1 << 20));
+        for (int i = 0; i < znodes; i++) {
+            peer.put("/n" + i, new byte[1]);
+        }
+        peer.folded.clear();
+        while (peer.folded.isEmpty()) {
+            tick(peer);
+        }
+        peer.folded.clear();
+
+        for (int i = 0; i < 2 * fewRows; i++) {
+            peer.put("/n" + i, new byte[2]);
+        }
+        tick(peer);
+        assertThat(peer.folded).as("the rate looks high").isEmpty();
+        tick(peer);
+
+        assertThat(peer.folded).hasSize(flushes).allMatch(delta -> delta.rowsMax() < fewRows);
+    }
+
+    private static void tick(SinglePeerOnDisk peer) throws IOException {
+        peer.take(new ReplicaInput.Consensus(new Input.Tick()));
     }
 }

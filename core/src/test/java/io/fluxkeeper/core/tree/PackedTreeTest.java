@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -229,5 +230,21 @@ class PackedTreeTest {
         BinaryWriter out = new BinaryWriter();
         znode.writeTo(out);
         return out.toByteArray();
+    }
+
+    @Test
+    void recordsThatGrowALittleStayInTheirPagesArrays() {
+        Pages pages = new Pages();
+        List<byte[]> keys = IntStream.range(1_000, 2_000)
+                .mapToObj(i -> PathKeys.of("/n" + i))
+                .toList();
+        keys.forEach(key -> pages.put(key, new BinaryWriter().writeRaw(new byte[130], 0, 130)));
+        List<byte[]> arrays = keys.stream().map(key -> pages.pageOf(key).bytes).toList();
+
+        keys.forEach(key -> pages.put(key, new BinaryWriter().writeRaw(new byte[136], 0, 136)));
+
+        for (int i = 0; i < keys.size(); i++) {
+            assertThat(pages.pageOf(keys.get(i)).bytes).isSameAs(arrays.get(i));
+        }
     }
 }

@@ -52,7 +52,7 @@ class PagesTest {
         }
         compareAll();
         assertThat(pageLengths().subList(0, pageLengths().size() - 1))
-                .allMatch(length -> length > Pages.PAGE_BYTES_MAX - 70);
+                .allMatch(length -> length > Pages.APPENDED_BYTES_MAX - 70);
     }
 
     @Test

@@ -59,6 +59,7 @@ class LauncherScriptIT {
             FLUXKEEPER_SERVER_OPTS | -Xms32m -Xmx512m                       | InitialHeapSize=33554432
             FLUXKEEPER_SERVER_OPTS | -XX:InitialHeapSize=64m -Xmx512m       | InitialHeapSize=67108864
             FLUXKEEPER_SERVER_OPTS | -Xms1g -Xmx2g -XX:MaxNewSize=512m      | MaxNewSize=536870912
+            FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:InitialTenuringThreshold=5  | InitialTenuringThreshold=5
             FLUXKEEPER_SERVER_OPTS | -Xmx512m -XX:MaxNewSize=50m            | MaxNewSize=52428800
             FLUXKEEPER_SERVER_OPTS | -Xmx512m -XX:+UseG1GC                  | +UseG1GC
             FLUXKEEPER_SERVER_OPTS | -Xmx512m -XX:MaxGCPauseMillis=20       | +UseG1GC
