@@ -112,7 +112,10 @@ public final class Benchmark {
                 EnsembleLauncher.PEERS, options.consensus, options.serverHeap);
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-benchmark")) {
             EnsembleLauncher.Running ensemble = FluxkeeperLauncher.of(
-                            Installation.of(Build.own(), group), Client.FLUXKEEPER, options)
+                            Installation.of(Build.own(), group),
+                            Client.FLUXKEEPER,
+                            options.serverHeap,
+                            options.consensus)
                     .start(group);
             ofEnsemble(ensemble.addresses(), ensemble);
         }

@@ -42,7 +42,8 @@ final class Comparison {
     /** Runs the comparison. The tables are printed after every launch, so that an interrupted run still has results. */
     void run(String against) throws IOException, InterruptedException {
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-installations")) {
-            List<ServiceSpec> competitors = new Competitors(options, group).resolve(against);
+            List<ServiceSpec> competitors = new Competitors(options.serverHeap, options.consensus, group)
+                    .resolve(List.of(against.split(",", -1)));
             out.printf(
                     Locale.ROOT,
                     "Closed loop: %d ensembles of three servers, -Xmx%s; %d processors, Java %s.%n",

@@ -131,7 +131,7 @@ final class ComparisonTable {
         return Statistics.median(ratios);
     }
 
-    private static String withSpread(List<Double> ratios) {
+    static String withSpread(List<Double> ratios) {
         return text("%.2f", Statistics.median(ratios)) + " (" + spread("%.2f", ratios) + ")";
     }
 

@@ -20,13 +20,15 @@ final class Competitors {
     private static final String ETCD = "etcd";
     private static final String TLS = "tls";
 
-    private final Options options;
+    private final String heap;
+    private final String consensus;
     private final ProcessGroup group;
     private @Nullable Installation own;
 
     /** @param group the process group into whose directory the builds are unpacked; it must outlive the services */
-    Competitors(Options options, ProcessGroup group) {
-        this.options = options;
+    Competitors(String heap, String consensus, ProcessGroup group) {
+        this.heap = heap;
+        this.consensus = consensus;
         this.group = group;
     }
 
@@ -34,11 +36,11 @@ final class Competitors {
      * Returns the services to compare, with the baseline first. The baseline is the first product or build named in
      * {@code against}. If only {@code tls} is named, the baseline is this build without TLS.
      */
-    List<ServiceSpec> resolve(String against) throws IOException, InterruptedException {
+    List<ServiceSpec> resolve(List<String> against) throws IOException, InterruptedException {
         String jar = Build.ownJar().toString();
         List<ServiceSpec> services = new ArrayList<>();
         boolean tls = false;
-        for (String name : against.split(",", -1)) {
+        for (String name : against) {
             switch (name.toLowerCase(Locale.ROOT)) {
                 case ZOOKEEPER -> services.addAll(zooKeeper());
                 case ETCD -> services.add(new ServiceSpec(ETCD, new EtcdLauncher(), Client.ETCD, jar));
@@ -54,11 +56,34 @@ final class Competitors {
         return services;
     }
 
+    /**
+     * Returns the services that ZooKeeper's client can load, with this build last.
+     *
+     * @param against {@code zookeeper}, or the directories of other builds
+     */
+    List<ServiceSpec> forZooKeepersClient(List<String> against) throws IOException, InterruptedException {
+        List<ServiceSpec> both = zooKeeper();
+        ServiceSpec ours = both.get(1);
+        List<ServiceSpec> services = new ArrayList<>();
+        for (String name : against) {
+            services.add(
+                    name.equalsIgnoreCase(ZOOKEEPER)
+                            ? both.get(0)
+                            : new ServiceSpec(
+                                    name,
+                                    launcherOf(built(name), Client.ZOOKEEPER),
+                                    ours.client(),
+                                    ours.loadClassPath()));
+        }
+        services.add(new ServiceSpec("Fluxkeeper", ours.ensemble(), ours.client(), ours.loadClassPath()));
+        return services;
+    }
+
     private FluxkeeperLauncher ownLauncher(Client client) throws IOException, InterruptedException {
         if (own == null) {
             own = Installation.of(Build.own(), group);
         }
-        return FluxkeeperLauncher.of(own, client, options);
+        return FluxkeeperLauncher.of(own, client, heap, consensus);
     }
 
     private List<ServiceSpec> zooKeeper() throws IOException, InterruptedException {
@@ -75,7 +100,7 @@ final class Competitors {
                 .collect(Collectors.joining(File.pathSeparator));
         String load = jars + File.pathSeparator + Build.ownJar();
         return List.of(
-                new ServiceSpec("ZooKeeper", new ZooKeeperLauncher(server, options.serverHeap), Client.ZOOKEEPER, load),
+                new ServiceSpec("ZooKeeper", new ZooKeeperLauncher(server, heap), Client.ZOOKEEPER, load),
                 new ServiceSpec(
                         "Fluxkeeper, by ZooKeeper's client", ownLauncher(Client.ZOOKEEPER), Client.ZOOKEEPER, load));
     }
@@ -85,6 +110,19 @@ final class Competitors {
      * the load generator comes from this one.
      */
     private ServiceSpec otherBuild(String directory) throws IOException, InterruptedException {
+        Build build = built(directory);
+        return new ServiceSpec(
+                directory,
+                launcherOf(build, Client.FLUXKEEPER),
+                Client.FLUXKEEPER,
+                LoadClasses.beside(Build.ownJar()) + File.pathSeparator + build.benchmark());
+    }
+
+    private FluxkeeperLauncher launcherOf(Build build, Client client) throws IOException, InterruptedException {
+        return FluxkeeperLauncher.of(Installation.of(build, group), client, heap, consensus);
+    }
+
+    private static Build built(String directory) throws IOException {
         Build build = new Build(Path.of(directory).toAbsolutePath());
         for (Path needed : List.of(build.server(), build.benchmark())) {
             if (!Files.exists(needed)) {
@@ -92,10 +130,6 @@ final class Competitors {
                         + " Fluxkeeper build; cannot find " + needed);
             }
         }
-        return new ServiceSpec(
-                directory,
-                FluxkeeperLauncher.of(Installation.of(build, group), Client.FLUXKEEPER, options),
-                Client.FLUXKEEPER,
-                LoadClasses.beside(Build.ownJar()) + File.pathSeparator + build.benchmark());
+        return build;
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,17 @@ interface EnsembleLauncher {
     }
 
     /** Starts the servers, and waits until they listen. */
-    Running start(ProcessGroup group) throws IOException, InterruptedException;
+    default Running start(ProcessGroup group) throws IOException, InterruptedException {
+        return start(group, port -> port);
+    }
+
+    /** @param route maps a port on which a server listens for its peers to the port that those peers dial */
+    Running start(ProcessGroup group, IntUnaryOperator route) throws IOException, InterruptedException;
+
+    /** The port that server {@code self} is configured with for a port of server {@code owner}. */
+    static int dialled(int self, int owner, int port, IntUnaryOperator route) {
+        return self == owner ? port : route.applyAsInt(port);
+    }
 
     static List<String> addresses(List<Integer> ports) {
         return ports.stream().map(port -> "127.0.0.1:" + port).toList();

@@ -6,6 +6,7 @@ import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -18,10 +19,13 @@ final class EtcdLauncher implements EnsembleLauncher {
     private static final long QUOTA_BYTES = 8L << 30;
 
     @Override
-    public Running start(ProcessGroup group) throws IOException, InterruptedException {
-        List<String> addresses = EnsembleLauncher.addresses(Ports.free(2 * PEERS));
+    public Running start(ProcessGroup group, IntUnaryOperator route) throws IOException, InterruptedException {
+        List<Integer> ports = Ports.free(2 * PEERS);
+        List<String> addresses = EnsembleLauncher.addresses(ports);
+        List<String> advertised = EnsembleLauncher.addresses(
+                ports.subList(PEERS, 2 * PEERS).stream().map(route::applyAsInt).toList());
         String cluster = IntStream.range(0, PEERS)
-                .mapToObj(i -> "etcd-" + i + "=http://" + addresses.get(PEERS + i))
+                .mapToObj(i -> "etcd-" + i + "=http://" + advertised.get(i))
                 .collect(Collectors.joining(","));
         List<ChildProcess> peers = new ArrayList<>();
         for (int i = 0; i < PEERS; i++) {
@@ -33,7 +37,7 @@ final class EtcdLauncher implements EnsembleLauncher {
                     "--listen-client-urls=http://" + addresses.get(i),
                     "--advertise-client-urls=http://" + addresses.get(i),
                     "--listen-peer-urls=http://" + addresses.get(PEERS + i),
-                    "--initial-advertise-peer-urls=http://" + addresses.get(PEERS + i),
+                    "--initial-advertise-peer-urls=http://" + advertised.get(i),
                     "--initial-cluster=" + cluster,
                     "--auto-compaction-retention=1m",
                     "--quota-backend-bytes=" + QUOTA_BYTES);

@@ -2,12 +2,14 @@ package io.fluxkeeper.samples.benchmark;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -20,7 +22,7 @@ import reactor.core.publisher.Mono;
  * releases.
  */
 @SuppressWarnings("deprecation") // earlier releases have only the deprecated methods
-final class FluxkeeperConnection implements LoadConnection {
+final class FluxkeeperConnection implements ZoneConnection {
     private final FluxkeeperClient client;
 
     /** @param ca the CA certificate file, or null for a plaintext connection */
@@ -72,6 +74,23 @@ final class FluxkeeperConnection implements LoadConnection {
                 element -> queue.put(client, element),
                 queue.consume(client, 1, element -> Mono.fromRunnable(() -> work.accept(element)))
                         .subscribe(null, onFailure));
+    }
+
+    @Override
+    public boolean isAtLeader() {
+        ServerReply.Status status =
+                Objects.requireNonNull(client.admin().status().block(SETUP_TIME));
+        return status.peer().equals(status.leader());
+    }
+
+    @Override
+    public Mono<?> linearizableGet(String path) {
+        return client.at(path).freshness(Freshness.linearizable()).get();
+    }
+
+    @Override
+    public void watch(String path, Runnable onChange) {
+        client.watch(path).subscribe(event -> onChange.run());
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -21,9 +22,8 @@ import java.util.stream.IntStream;
 record FluxkeeperLauncher(
         Installation installation, Client client, Encryption encryption, String heap, List<String> flags)
         implements EnsembleLauncher {
-    static FluxkeeperLauncher of(Installation installation, Client client, Options options) {
-        return new FluxkeeperLauncher(
-                installation, client, Encryption.NONE, options.serverHeap, List.of("--consensus", options.consensus));
+    static FluxkeeperLauncher of(Installation installation, Client client, String heap, String consensus) {
+        return new FluxkeeperLauncher(installation, client, Encryption.NONE, heap, List.of("--consensus", consensus));
     }
 
     FluxkeeperLauncher withTls() {
@@ -31,12 +31,11 @@ record FluxkeeperLauncher(
     }
 
     @Override
-    public Running start(ProcessGroup group) throws IOException, InterruptedException {
+    public Running start(ProcessGroup group, IntUnaryOperator route) throws IOException, InterruptedException {
         List<Integer> ports = Ports.free(3 * PEERS);
         List<String> addresses = EnsembleLauncher.addresses(ports.subList(0, PEERS));
         List<Integer> zooKeeperPorts = ports.subList(2 * PEERS, 3 * PEERS);
         List<String> common = new ArrayList<>(flags);
-        common.addAll(List.of("--ensemble", members(ports)));
         List<String> get = new ArrayList<>(List.of("-c", addresses.get(0), "get", "/"));
         Path certificate = encryption == Encryption.NONE ? null : Certificate.in(group.directory());
         if (certificate != null) {
@@ -48,6 +47,8 @@ record FluxkeeperLauncher(
         for (int id = 1; id <= PEERS; id++) {
             List<String> args = new ArrayList<>(common);
             args.addAll(List.of(
+                    "--ensemble",
+                    members(id, ports, route),
                     "--id",
                     Integer.toString(id),
                     "--data",
@@ -69,9 +70,10 @@ record FluxkeeperLauncher(
         return new Running(peers, pauses, addresses, certificate, installation.command(get));
     }
 
-    private static String members(List<Integer> ports) {
+    private static String members(int self, List<Integer> ports, IntUnaryOperator route) {
         return IntStream.range(0, PEERS)
-                .mapToObj(i -> (i + 1) + "=127.0.0.1:" + ports.get(PEERS + i) + ":" + ports.get(i))
+                .mapToObj(i -> (i + 1) + "=127.0.0.1:"
+                        + EnsembleLauncher.dialled(self, i + 1, ports.get(PEERS + i), route) + ":" + ports.get(i))
                 .collect(Collectors.joining(","));
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.samples.benchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,12 +28,17 @@ final class GcLog {
 
     /** Returns the total GC pause time since the last call, in milliseconds. */
     double pausedMillis() throws IOException {
+        return pausesMillis().getSum();
+    }
+
+    /** Summarizes the GC pauses since the last call of either method, in milliseconds. */
+    DoubleSummaryStatistics pausesMillis() throws IOException {
         List<String> lines = Files.readAllLines(file);
-        double sum = lines.subList(linesRead, lines.size()).stream()
+        DoubleSummaryStatistics pauses = lines.subList(linesRead, lines.size()).stream()
                 .mapToDouble(GcLog::parsePauseMillis)
-                .sum();
+                .summaryStatistics();
         linesRead = lines.size();
-        return sum;
+        return pauses;
     }
 
     /** The pause in milliseconds, or 0 if the line does not report a pause. */

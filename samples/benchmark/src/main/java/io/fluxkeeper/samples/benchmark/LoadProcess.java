@@ -2,9 +2,7 @@ package io.fluxkeeper.samples.benchmark;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
@@ -13,14 +11,10 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child process that generates load on one ensemble with one client library. An input line holds either the options
- * of the next workload, or the length of a round in milliseconds; each is answered by one result line. The process
- * exits at the end of its input, so it never outlives its parent.
+ * The {@link LoadChild} of the closed-loop workloads. An input line holds either the options of the next workload, or
+ * the length of a round in milliseconds.
  */
 public final class LoadProcess {
-    /** The prefix of every result line. */
-    static final String ANSWER = "load: ";
-
     /** Separates the options in an input line. It is a tab, because a path may contain spaces. */
     static final String SEPARATOR = "\t";
 
@@ -32,27 +26,19 @@ public final class LoadProcess {
      * @param args one argument, the name of a {@link Client} constant
      */
     public static void main(String[] args) {
-        System.setProperty("reactor.netty.ioWorkerCount", "2");
-        try {
-            serve(Client.valueOf(args[0]));
-        } catch (IOException | InterruptedException | RuntimeException | LinkageError failed) {
-            System.out.println(ANSWER + "failed: " + failed);
-            System.exit(1);
-        }
-        System.exit(0);
+        LoadChild.run(args, LoadProcess::serve);
     }
 
-    private static void serve(Client client) throws IOException, InterruptedException {
-        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    private static void serve(Client client, BufferedReader input) throws IOException, InterruptedException {
         String line = input.readLine();
         while (line != null) {
             Options options = Options.parse(line.split(SEPARATOR));
             ZnodeLoad znodes = new ZnodeLoad(options, options.connect, client);
             znodes.fill();
             Load load = znodes.load();
-            System.out.println(ANSWER + "ready");
+            LoadChild.answer("ready");
             for (line = input.readLine(); line != null && !line.contains(SEPARATOR); line = input.readLine()) {
-                System.out.println(ANSWER + round(load, Long.parseLong(line)));
+                LoadChild.answer(round(load, Long.parseLong(line)));
             }
             znodes.close();
         }

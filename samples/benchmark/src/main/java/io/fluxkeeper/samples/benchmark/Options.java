@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
             ""
         })
 final class Options {
-    private static final List<String> CONSENSUS = List.of("zab", "multi-paxos");
-    private static final Pattern HEAP = Pattern.compile("[1-9][0-9]{0,8}[kmgKMG]");
+    static final List<String> CONSENSUS = List.of("zab", "multi-paxos");
+    static final Pattern HEAP = Pattern.compile("[1-9][0-9]{0,8}[kmgKMG]");
 
     @Option(
             names = "--workload",

@@ -4,20 +4,17 @@ import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
 import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
  * Connects thousands of ZooKeeper clients to the leader, kills the leader, and measures how long the clients take to
- * resume their sessions. Exit codes: 0 all sessions resumed, 1 failure, 2 usage error.
+ * resume their sessions.
  */
 @Command(
         name = "reconnect",
@@ -25,7 +22,7 @@ import picocli.CommandLine.ParameterException;
         usageHelpAutoWidth = true,
         description =
                 "Kills the leader that all clients are connected to, and measures how long they take to reconnect.")
-public final class Reconnect {
+public final class Reconnect extends Experiment {
     private static final Duration OPEN_TIME = Duration.ofSeconds(100);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -41,54 +38,19 @@ public final class Reconnect {
             description = "Maximum heap size (-Xmx) of each peer. Default: 512m")
     private String serverHeap = "512m";
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    private boolean help;
-
-    private final PrintStream out;
-
-    private Reconnect(PrintStream out) {
-        this.out = out;
-    }
+    Reconnect() {}
 
     public static void main(String[] args) {
-        PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-        System.exit(run(args, out, System.err));
+        new Reconnect().runAndExit(args);
     }
 
-    /** Runs the measurement and returns the exit code. */
-    static int run(String[] args, PrintStream out, PrintStream err) {
-        Reconnect reconnect = new Reconnect(out);
-        CommandLine commandLine = new CommandLine(reconnect);
-        try {
-            commandLine.parseArgs(args);
-            if (reconnect.help) {
-                commandLine.usage(out);
-                return 0;
-            }
-            if (reconnect.clients < 1 || reconnect.clients > Herd.CLIENTS_MAX) {
-                throw new ParameterException(
-                        commandLine, "--clients must be 1 to " + Herd.CLIENTS_MAX + ", not " + reconnect.clients);
-            }
-        } catch (ParameterException wrong) {
-            err.println("reconnect: " + wrong.getMessage() + " (--help lists all options)");
-            return 2;
-        }
-        try {
-            reconnect.measure();
-            return 0;
-        } catch (IOException | RuntimeException failed) {
-            err.println("reconnect: failed: " + failed.getMessage());
-            return 1;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return 1;
-        }
+    @Override
+    void check() {
+        requireRange("--clients", clients, 1, Herd.CLIENTS_MAX);
     }
 
-    private void measure() throws IOException, InterruptedException {
+    @Override
+    void measure(PrintStream out) throws IOException, InterruptedException {
         Path configuration = Files.createTempFile("fluxkeeper-reconnect", ".yaml");
         Files.writeString(configuration, "limits:\n  connectionsMax: 0\n  connectionsPerAddressMax: 0\n");
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-reconnect")) {

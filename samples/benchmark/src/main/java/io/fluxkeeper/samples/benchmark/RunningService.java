@@ -1,11 +1,8 @@
 package io.fluxkeeper.samples.benchmark;
 
 import io.fluxkeeper.samples.benchmark.LoadProcess.Answer;
-import io.fluxkeeper.samples.processes.JavaProgram;
 import io.fluxkeeper.samples.processes.ProcessGroup;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
@@ -16,8 +13,7 @@ final class RunningService implements AutoCloseable {
     private final List<ProcessHandle> servers;
     private final EnsembleLauncher.Running ensemble;
     private final StartCost startCost;
-    private final Process load;
-    private final BufferedReader answers;
+    private final LoadChild load;
 
     private final List<Double> rates = new ArrayList<>();
     private final Histogram latencies = new Histogram(3);
@@ -49,13 +45,12 @@ final class RunningService implements AutoCloseable {
             double writtenBytes,
             List<Long> peakMegabytes) {}
 
-    private RunningService(ProcessGroup group, EnsembleLauncher.Running ensemble, StartCost startCost, Process load) {
+    private RunningService(ProcessGroup group, EnsembleLauncher.Running ensemble, StartCost startCost, LoadChild load) {
         this.group = group;
         this.ensemble = ensemble;
         this.servers = ensemble.handles();
         this.startCost = startCost;
         this.load = load;
-        this.answers = load.inputReader(StandardCharsets.UTF_8);
     }
 
     static RunningService start(ServiceSpec competitor, Options options) throws IOException, InterruptedException {
@@ -63,13 +58,7 @@ final class RunningService implements AutoCloseable {
         try {
             EnsembleLauncher.Running ensemble = competitor.ensemble().start(group);
             StartCost startCost = StartCost.measure(ensemble, group);
-            Process load = new JavaProgram(
-                            competitor.loadClassPath(),
-                            List.of("-Xmx" + options.serverHeap),
-                            LoadProcess.class.getName(),
-                            List.of(competitor.client().name()))
-                    .start();
-            Runtime.getRuntime().addShutdownHook(new Thread(load::destroyForcibly, "load-shutdown"));
+            LoadChild load = LoadChild.start(competitor, options.serverHeap, LoadProcess.class);
             return new RunningService(group, ensemble, startCost, load);
         } catch (IOException | InterruptedException | RuntimeException failed) {
             group.close();
@@ -83,19 +72,8 @@ final class RunningService implements AutoCloseable {
 
     /** Sets up the connections and znodes for a workload, replacing those of the previous workload. */
     void prepare(Options stage) throws IOException {
-        send(String.join(LoadProcess.SEPARATOR, stage.loadProcessArgs(ensemble.addresses(), ensemble.certificate())));
-    }
-
-    /** Reads the next result line of the load process, skipping log output from libraries. */
-    private String answer() throws IOException {
-        String last = "(no output)";
-        for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-            if (line.startsWith(LoadProcess.ANSWER)) {
-                return line.substring(LoadProcess.ANSWER.length());
-            }
-            last = line;
-        }
-        throw new IOException("the load generator exited; its last line was: " + last);
+        load.send(String.join(
+                LoadProcess.SEPARATOR, stage.loadProcessArgs(ensemble.addresses(), ensemble.certificate())));
     }
 
     /** Runs the load for the given time without recording results. */
@@ -104,17 +82,7 @@ final class RunningService implements AutoCloseable {
     }
 
     private Answer run(long millis) throws IOException {
-        return Answer.parse(send(Long.toString(millis)));
-    }
-
-    private String send(String line) throws IOException {
-        load.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
-        load.getOutputStream().flush();
-        String answer = answer();
-        if (answer.startsWith("failed")) {
-            throw new IOException("the load generator " + answer);
-        }
-        return answer;
+        return Answer.parse(load.send(Long.toString(millis)));
     }
 
     /**
@@ -133,13 +101,13 @@ final class RunningService implements AutoCloseable {
     }
 
     void round(long millis) throws IOException, InterruptedException {
-        long client = ResourceUsage.cpuMicros(List.of(load.toHandle()));
+        long client = ResourceUsage.cpuMicros(List.of(load.handle()));
         long written = DiskCounter.writtenBytes(group.directory());
         paused();
         Answer answer = run(millis);
         Thread.sleep(Trial.SETTLE_MILLIS); // let deferred work finish before the next service's round
 
-        clientCpuMicros += ResourceUsage.cpuMicros(List.of(load.toHandle())) - client;
+        clientCpuMicros += ResourceUsage.cpuMicros(List.of(load.handle())) - client;
         writtenBytes += written < 0 ? -1 : DiskCounter.writtenBytes(group.directory()) - written;
         pausedMillis += paused();
         nanos += answer.nanos();
@@ -175,7 +143,7 @@ final class RunningService implements AutoCloseable {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        load.destroyForcibly().waitFor();
+        load.close();
         group.close();
     }
 }

@@ -11,11 +11,17 @@ final class ServerModes {
     private static final int ANSWER_MILLIS_MAX = 5_000;
     private static final long POLL_MILLIS = 100;
 
+    private static final String LEADER = "Mode: leader";
+
     private ServerModes() {}
 
     /** Waits until a server reports that it is the leader, and returns its index in {@code addresses}. */
     static int awaitLeader(List<String> addresses, Duration timeout) throws IOException, InterruptedException {
-        return await(addresses, "Mode: leader", timeout);
+        return await(addresses, LEADER, timeout);
+    }
+
+    static boolean isLeader(String address) {
+        return answerOf(address).contains(LEADER);
     }
 
     static void awaitServing(List<String> addresses, Duration timeout) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -28,7 +29,7 @@ import reactor.core.scheduler.Schedulers;
  * A connection of the official ZooKeeper client. Curator opens it and provides the recipes; other requests bypass
  * Curator.
  */
-final class ZooKeeperConnection implements LoadConnection {
+final class ZooKeeperConnection implements ZoneConnection {
     private static final int ANY_VERSION = -1;
 
     /** Passes the result of a read to the waiting subscriber, which is the callback's context object. */
@@ -38,8 +39,9 @@ final class ZooKeeperConnection implements LoadConnection {
     private static final AsyncCallback.StatCallback SET = (code, path, context, stat) -> answered(code, path, context);
     private static final AsyncCallback.StringCallback CREATED =
             (code, path, context, name) -> answered(code, path, context);
-    private static final AsyncCallback.VoidCallback DELETED = (code, path, context) -> answered(code, path, context);
+    private static final AsyncCallback.VoidCallback DONE = (code, path, context) -> answered(code, path, context);
 
+    private final String address;
     private final CuratorFramework curator;
     private final ZooKeeper client;
 
@@ -47,6 +49,7 @@ final class ZooKeeperConnection implements LoadConnection {
     private final Scheduler lockThread = newLockThread();
 
     ZooKeeperConnection(String address) {
+        this.address = address;
         curator = CuratorFrameworkFactory.builder()
                 .connectString(address)
                 .ensembleTracker(false)
@@ -89,7 +92,7 @@ final class ZooKeeperConnection implements LoadConnection {
 
     @Override
     public Mono<?> delete(String path) {
-        return new Request(context -> client.delete(path, ANY_VERSION, DELETED, context));
+        return new Request(context -> client.delete(path, ANY_VERSION, DONE, context));
     }
 
     @Override
@@ -116,6 +119,23 @@ final class ZooKeeperConnection implements LoadConnection {
     @Override
     public OpenQueue queue(String path, Consumer<String> work, Consumer<Throwable> onFailure) {
         return CuratorQueue.open(curator, path, work, onFailure);
+    }
+
+    @Override
+    public boolean isAtLeader() {
+        return ServerModes.isLeader(address);
+    }
+
+    /** On a ZooKeeper server, this is not quite linearizable: its leader answers a sync without asking a quorum. */
+    @Override
+    public Mono<?> linearizableGet(String path) {
+        return new Request(context -> client.sync(path, DONE, context)).then(get(path));
+    }
+
+    @Override
+    public void watch(String path, Runnable onChange) {
+        new Request(context -> client.addWatch(path, event -> onChange.run(), AddWatchMode.PERSISTENT, DONE, context))
+                .block(SETUP_TIME);
     }
 
     @Override

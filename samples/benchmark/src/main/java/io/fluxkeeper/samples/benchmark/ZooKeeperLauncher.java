@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /** Launches ZooKeeper, configured as in its manual but without the AdminServer. */
 record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLauncher {
@@ -23,7 +24,7 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
             """;
 
     @Override
-    public Running start(ProcessGroup group) throws IOException, InterruptedException {
+    public Running start(ProcessGroup group, IntUnaryOperator route) throws IOException, InterruptedException {
         List<Integer> ports = Ports.free(3 * PEERS);
         String logging = "-Dlogback.configurationFile="
                 + Files.writeString(group.directory().resolve("logback.xml"), LOGGING);
@@ -34,7 +35,7 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
                     classPath,
                     List.of("-Xmx" + heap, logging, pauses.get(id - 1).jvmOption()),
                     "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-                    List.of(configuration(group, id, ports).toString()));
+                    List.of(configuration(group, id, ports, route).toString()));
             peers.add(group.start("ZooKeeper server " + id, program, "ready"));
         }
         List<String> addresses = EnsembleLauncher.addresses(ports.subList(2 * PEERS, 3 * PEERS));
@@ -47,7 +48,8 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
         return new Running(peers, pauses, addresses, null, zkCli.builder());
     }
 
-    private static Path configuration(ProcessGroup group, int id, List<Integer> ports) throws IOException {
+    private static Path configuration(ProcessGroup group, int id, List<Integer> ports, IntUnaryOperator route)
+            throws IOException {
         Path data = Files.createDirectories(group.directory().resolve("zookeeper-" + id));
         Files.writeString(data.resolve("myid"), Integer.toString(id));
         List<String> lines = new ArrayList<>(List.of(
@@ -60,7 +62,8 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
                 "clientPort=" + ports.get(2 * PEERS + id - 1),
                 "dataDir=" + data));
         for (int i = 0; i < PEERS; i++) {
-            lines.add("server." + (i + 1) + "=127.0.0.1:" + ports.get(i) + ":" + ports.get(PEERS + i));
+            lines.add("server." + (i + 1) + "=127.0.0.1:" + EnsembleLauncher.dialled(id, i + 1, ports.get(i), route)
+                    + ":" + ports.get(PEERS + i));
         }
         return Files.write(data.resolve("zoo.cfg"), lines);
     }
