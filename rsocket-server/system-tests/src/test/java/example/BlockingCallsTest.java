@@ -23,6 +23,7 @@ import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,6 +31,7 @@ import reactor.core.publisher.Mono;
 
 /** The blocking form of each recipe, as the manual shows it. */
 @Timeout(120)
+@Tag("slow")
 class BlockingCallsTest {
     @RegisterExtension
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(1);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.config.Counter;
 import io.fluxkeeper.testing.FluxkeeperExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("slow")
 class OutageTest {
     @RegisterExtension
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(3);

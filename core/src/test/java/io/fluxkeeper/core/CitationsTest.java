@@ -12,9 +12,11 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every file cited by a Markdown page or a comment, in any module, exists in the repository. */
+@Tag("slow")
 class CitationsTest {
     private static final Path ROOT = Path.of(Files.exists(Path.of("core")) ? "" : "..");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s#]*)(?:#([^)\\s]*))?\\)");

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.netty.tcp.TcpResources;
@@ -22,6 +23,7 @@ import reactor.netty.tcp.TcpResources;
  * Tests an application whose class path lacks a class or mixes incompatible versions. The failure occurs inside a
  * library on an event loop, and must reach the caller immediately, with its cause.
  */
+@Tag("slow")
 class IncompatibleLibrariesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

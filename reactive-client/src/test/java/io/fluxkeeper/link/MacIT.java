@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * On macOS, Netty's name resolver logs an error when its class is loaded, unless a native library is present. To check
  * that the class is never loaded, a child process pretends to run on macOS and lists its loaded classes.
  */
+@Tag("slow")
 class MacIT {
     private static final String NETTYS_LOOKUP = "io.netty.resolver.dns.DnsServerAddressStreamProviders";
 

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole peers under Windows' rules for files. */
 @Timeout(180)
+@Tag("slow")
 class WindowsFilesIT {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final int VALUE_BYTES = 1_000_000;

@@ -16,12 +16,14 @@ import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.windows.WindowsFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A peer starts on a released version's data and finds the same tree, sessions and digest as that version did. */
+@Tag("slow")
 class ReleasedDataTest {
 
     @RegisterExtension

@@ -34,9 +34,11 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How much one client can add to the replicated state, and what still works for other clients at that limit. */
+@Tag("slow")
 class WriteAdmissionTest {
     private static final int TREE_BYTES = 4 << 20;
     private static final int ATTEMPTS_MAX = 50_000;

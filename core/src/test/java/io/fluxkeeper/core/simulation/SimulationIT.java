@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code core/docs/internals/testing.md}.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class SimulationIT {
     private static final String CONSENSUS = "zab";
 
     @Test
-    @Tag("slow")
     void invariantsHoldUnderZab() throws InterruptedException {
         new SimulationRun(CONSENSUS, false, totals -> {}).run(1, 300);
     }
@@ -38,7 +38,6 @@ class SimulationIT {
      */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void invariantsHoldAcrossAnUpgrade(String consensus) throws InterruptedException {
         long containersDeleted = 0;
         // Only one run in ten lasts long enough after the upgrade to delete a container.
@@ -55,7 +54,6 @@ class SimulationIT {
     /** Peers are started with incomplete peer lists, or from an old backup. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void operatorMistakesLoseNoData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(OperatorMistakes.FIRST_SEED + 1, OperatorMistakes.FIRST_SEED + 30);
@@ -65,7 +63,6 @@ class SimulationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void unsafeRecoveryLosesNoMoreThanTheOperatorAccepts(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(UnsafeRecoveries.FIRST_SEED + 1, UnsafeRecoveries.FIRST_SEED + 5);
@@ -75,7 +72,6 @@ class SimulationIT {
     /** ACLs change while clients read, and some znodes have a TTL. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void revokedAccessNeverExposesData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(AclOperator.FIRST_SEED + 1, AclOperator.FIRST_SEED + 15);
@@ -86,7 +82,6 @@ class SimulationIT {
     /** Clients create parents, delete subtrees and send conditional writes. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void invariantsHoldWithRichWrites(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(OperationMix.RICH_SEED + 1, OperationMix.RICH_SEED + 12);
     }
@@ -94,7 +89,6 @@ class SimulationIT {
     /** An operator removes and adds peers, and moves them. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void invariantsHoldDuringMembershipChanges(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(MembershipOperator.FIRST_SEED + 1, MembershipOperator.FIRST_SEED + 12);
@@ -104,7 +98,6 @@ class SimulationIT {
     /** The state files and journals of a majority, or of all peers, are damaged at once. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void repairIsAutomaticWhileEachRowAndEntryHasAnIntactCopy(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
                 .run(MajorityDamage.FIRST_SEED + 1, MajorityDamage.FIRST_SEED + 20);
@@ -112,7 +105,6 @@ class SimulationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void aRowWithoutAnIntactCopyIsLostOnlyIfTheOperatorAcceptsIt(String consensus) throws InterruptedException {
         SimulationRun.Totals totals =
                 new SimulationRun(consensus, false, each -> {}).run(LostRow.FIRST_SEED + 1, LostRow.FIRST_SEED + 12);
@@ -121,7 +113,6 @@ class SimulationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void runningPeersReplaceTheirDamagedStateFiles(String consensus) throws InterruptedException {
         for (long first : List.of(RunningDamage.FIRST_SEED, LargeValues.FIRST_SEED + RunningDamage.FIRST_SEED)) {
             new SimulationRun(consensus, false, each -> {}).run(first + 1, first + 8);
@@ -131,7 +122,6 @@ class SimulationIT {
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void restoredBackupIsNeverLost(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {}).run(Restores.FIRST_SEED + 1, Restores.FIRST_SEED + 20);
     }
@@ -139,7 +129,6 @@ class SimulationIT {
     /** An operator renumbers all peers, starts copies at other addresses, and leaves stale flags. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void conflictingFlagsAndMemberListNeverSplitTheEnsemble(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {}).run(Relocations.FIRST_SEED + 1, Relocations.FIRST_SEED + 12);
     }
@@ -147,7 +136,6 @@ class SimulationIT {
     /** Repeats the other kinds of run with blobs, which are stored in the journal, read from it and compacted. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void largeValuesAreNeverLost(String consensus) throws InterruptedException {
         for (long kind = 0; kind <= MembershipOperator.FIRST_SEED; kind += UpgradeOperator.FIRST_SEED) {
             long first = LargeValues.FIRST_SEED + kind + 1;
@@ -158,7 +146,6 @@ class SimulationIT {
     /** After the faults, some links stay down. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Tag("slow")
     void writesCommitWheneverOneVoterReachesAQuorum(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
                 .run(LastingPartitions.FIRST_SEED, LastingPartitions.FIRST_SEED + 30);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * tree's usage counts and rejections must match a naive recount. Occasionally the state is reloaded, as after a restart
  * or a snapshot.
  */
+@Tag("slow")
 class QuotaModelTest {
     private static final int TRANSACTIONS = 4_000;
     private static final List<String> LIMITED = List.of("/a", "/a/b", "/a/b/c", "/b", "/ab");

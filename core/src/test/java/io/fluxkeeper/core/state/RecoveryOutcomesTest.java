@@ -29,12 +29,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Starts peers on directories with each kind of damage and with each pair of kinds, and compares the outcomes with the
  * recorded ones. After an intended change, run it with {@code -Dtranscripts.rewrite=true}.
  */
+@Tag("slow")
 class RecoveryOutcomesTest {
     private static final Path RECORDED = Path.of("src/test/resources/transcripts/recovery.txt");
     private static final String STATE = "state-0000000000000000.mv";

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -35,6 +36,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Tests Spring Integration's lock registry against the contract of {@link Lock}. */
 @SuppressWarnings("LockNotBeforeTry") // closing the application after each test releases its locks
+@Tag("slow")
 class LockRegistryTest {
     private static final String PATH = "/SpringIntegration-LockRegistry/order";
 

@@ -10,6 +10,7 @@ import io.fluxkeeper.spring.leader.Leadership;
 import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -17,6 +18,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests a leader-only method that ignores its interrupt and still runs when its instance is elected again. */
+@Tag("slow")
 class OverrunningMethodTest {
     @RegisterExtension
     static final FluxkeeperExtension service = FluxkeeperExtension.peers(1);

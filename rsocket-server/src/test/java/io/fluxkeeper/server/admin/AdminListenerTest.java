@@ -14,10 +14,12 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 
+@Tag("slow")
 class AdminListenerTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final int REQUESTS = 50;

@@ -9,9 +9,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the scheduling of password checks, which are slow. */
+@Tag("slow")
 class PasswordChecksTest {
     private static final PasswordHash SECRET = PasswordHash.of("secret", 1_000, new byte[] {1, 2, 3});
 

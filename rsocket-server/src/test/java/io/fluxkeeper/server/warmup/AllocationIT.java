@@ -23,6 +23,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * included. The expected values are recorded baselines: lower them after an improvement. This is an integration test
  * because those run without the C2 compiler, whose escape analysis would make the count depend on timing.
  */
+@Tag("slow")
 class AllocationIT {
     private static final int REQUESTS = 1_000;
     private static final int TICKS_MAX = 1_000;

@@ -19,8 +19,10 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessageCodec;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class JvmWarmupTest {
     /** Two session opens, one create, 4 × 70 writes, nine other requests, two session moves and one session close. */
     private static final int ALL_REQUESTS = 2 + 1 + 4 * 70 + 9 + 2 + 1;

@@ -11,6 +11,7 @@ import io.netty.handler.codec.DecoderException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  * Every frame must either parse as a request or close the connection with the one expected exception. Use
  * {@code -Dfuzz.frames=1000000} for a long run; {@code -Dfuzz.seed=N -Dfuzz.frames=1} replays one frame.
  */
+@Tag("slow")
 class FrameFuzzTest {
     private static final long FIRST = Long.getLong("fuzz.seed", 1);
     private static final int FRAMES = Integer.getInteger("fuzz.frames", 20_000);

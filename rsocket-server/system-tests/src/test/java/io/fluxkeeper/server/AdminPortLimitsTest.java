@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No client of the admin port can lock out probes or make the peer hold unbounded memory. */
+@Tag("slow")
 class AdminPortLimitsTest {
     private static final String PROBE = "GET /livez HTTP/1.1\r\nHost: peer\r\n\r\n";
 

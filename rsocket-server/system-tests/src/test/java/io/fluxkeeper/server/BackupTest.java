@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import reactor.core.publisher.Flux;
 
 /** Takes a backup from a running peer and restores it into another ensemble. */
 @Timeout(120)
+@Tag("slow")
 class BackupTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

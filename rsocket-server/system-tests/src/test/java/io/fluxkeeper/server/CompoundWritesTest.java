@@ -29,10 +29,12 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the native client's compound writes, which a ZooKeeper client sees as ordinary changes. */
+@Tag("slow")
 class CompoundWritesTest {
     @TempDir
     private Path data;

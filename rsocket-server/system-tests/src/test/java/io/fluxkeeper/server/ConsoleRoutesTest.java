@@ -26,6 +26,7 @@ import java.time.Duration;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import reactor.core.publisher.Flux;
 
 /** Tests the HTTP routes that the console and scripts use, on a real peer. */
 @Timeout(60)
+@Tag("slow")
 class ConsoleRoutesTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -21,10 +21,12 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the packaged dashboard and alerts use only metrics that a peer exports. */
+@Tag("slow")
 class MonitoringFilesTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final Path FILES = Path.of("src/package/monitoring");

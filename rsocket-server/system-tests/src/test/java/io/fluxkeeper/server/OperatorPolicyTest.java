@@ -28,12 +28,14 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which administrative actions require an operator, for each way of restricting access to an ensemble. */
+@Tag("slow")
 class OperatorPolicyTest {
     private static final List<Acl> READ_ONLY = List.of(new Acl(Acl.READ, Identity.ANYONE));
     private static final List<Acl> MINE = List.of(new Acl(Acl.ALL, new Identity("auth", "")));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Unpacks the package into a path with spaces, and runs its launcher through a symlink from another directory. */
 @Timeout(90)
+@Tag("slow")
 class PackageIT {
     private static final String READY = ": clients at ";
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\(([^)\\s#:]+)[#)]");
@@ -73,7 +74,6 @@ class PackageIT {
     }
 
     @Test
-    @Tag("slow")
     @Timeout(300)
     void launcherUsesTheClassDataSharingArchive() throws Exception {
         Path withoutSpace = temporary.resolve("without-space");

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * mistakes. {@code -Drestore.all=true} tries every start order.
  */
 @Timeout(300)
+@Tag("slow")
 class RestoreTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<String> ALGORITHMS = List.of("zab", "multi-paxos");

@@ -1,11 +1,13 @@
 package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -21,20 +23,26 @@ import java.util.function.UnaryOperator;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 
 /** A single-peer ensemble with both client ports. Closing it also closes the test's clients. */
-final class SinglePeerEnsemble implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(30);
+public final class SinglePeerEnsemble implements AutoCloseable {
+    public static final Duration SOON = Duration.ofSeconds(60);
 
     /** Long enough that no session expires on a busy machine. */
-    private static final Duration SESSION_TIMEOUT = SOON.multipliedBy(2);
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(60);
 
     private final FluxkeeperServer server;
-    private final Path data;
+    private final @Nullable Path data;
     private final List<FluxkeeperClient> clients = new ArrayList<>();
     private final List<ZooKeeper> zooKeepers = new ArrayList<>();
 
-    SinglePeerEnsemble(Path data) {
+    /** Uses a temporary directory. The tests of a class can share this peer, each below a path of its own. */
+    public SinglePeerEnsemble() {
+        this(null);
+    }
+
+    SinglePeerEnsemble(@Nullable Path data) {
         this(data, UnaryOperator.identity(), UnaryOperator.identity());
     }
 
@@ -45,9 +53,12 @@ final class SinglePeerEnsemble implements AutoCloseable {
      * @param first options of the client that waits for the version
      */
     SinglePeerEnsemble(
-            Path data, UnaryOperator<FluxkeeperServer.Builder> more, UnaryOperator<FluxkeeperClientBuilder> first) {
+            @Nullable Path data,
+            UnaryOperator<FluxkeeperServer.Builder> more,
+            UnaryOperator<FluxkeeperClientBuilder> first) {
         this.data = data;
-        server = more.apply(FluxkeeperServer.builder().dataDirectory(data).set(ConfigKey.ZOOKEEPER_PORT, "0"))
+        FluxkeeperServer.Builder builder = FluxkeeperServer.builder().set(ConfigKey.ZOOKEEPER_PORT, "0");
+        server = more.apply(data == null ? builder : builder.dataDirectory(data))
                 .start()
                 .block(SOON);
         server.ready().block(SOON);
@@ -57,7 +68,7 @@ final class SinglePeerEnsemble implements AutoCloseable {
                         .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
     }
 
-    FluxkeeperServer server() {
+    public FluxkeeperServer server() {
         return server;
     }
 
@@ -87,6 +98,34 @@ final class SinglePeerEnsemble implements AutoCloseable {
         return client;
     }
 
+    /** Returns a client that replaces its expired sessions, as recipes need. */
+    public FluxkeeperClient lastingClient() {
+        return lastingClient(UnaryOperator.identity());
+    }
+
+    public FluxkeeperClient lastingClient(Duration sessionTimeout) {
+        return lastingClient(options -> options.sessionTimeout(sessionTimeout));
+    }
+
+    public FluxkeeperClient lastingClient(UnaryOperator<FluxkeeperClientBuilder> more) {
+        return client(options ->
+                more.apply(options.sessionTimeout(Duration.ofSeconds(10))).lasting());
+    }
+
+    public List<String> children(String path) {
+        return clients.get(0)
+                .at(path)
+                .freshness(Freshness.linearizable())
+                .childNames()
+                .collectList()
+                .block(SOON);
+    }
+
+    /** Polls, because lock nodes are deleted asynchronously. */
+    public void expectNothingLeftAt(String path) {
+        await().atMost(SOON).untilAsserted(() -> assertThat(children(path)).isEmpty());
+    }
+
     /** Returns an operator's client, which bypasses ACLs. */
     FluxkeeperClient operator() throws IOException {
         return client("super", Files.readString(data.resolve("operator.token")).strip());
@@ -113,10 +152,10 @@ final class SinglePeerEnsemble implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         clients.forEach(client -> client.close().block(SOON));
         for (ZooKeeper zooKeeper : zooKeepers) {
-            zooKeeper.close();
+            assertThatCode(zooKeeper::close).doesNotThrowAnyException();
         }
         server.stop().block(SOON);
     }

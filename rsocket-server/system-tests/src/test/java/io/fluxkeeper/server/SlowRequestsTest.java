@@ -18,10 +18,12 @@ import java.util.regex.Pattern;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests the slow request log of a real peer whose disk or replica stalls. */
+@Tag("slow")
 class SlowRequestsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int HELD_UP_MILLIS = 600;

@@ -23,11 +23,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The binary encoding of the compact pipeline's messages. */
+@Tag("slow")
 class CompactCodecTest {
     private static final CompactCodec COMPACT = CompactCodec.INSTANCE;
     private static final Zxid ZXID = new Zxid(9);

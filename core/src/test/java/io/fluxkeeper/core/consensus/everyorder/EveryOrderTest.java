@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the ensemble can make progress. {@code -Dorders.full=true} uses larger bounds; {@code docs/internals/testing.md} has the
  * command.
  */
+@Tag("slow")
 class EveryOrderTest {
     private static final boolean FULL = Boolean.getBoolean("orders.full");
     private static final int ANY = Integer.MAX_VALUE;

@@ -25,12 +25,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Back-pressure: responses are produced no faster than clients consume them. */
+@Tag("slow")
 class ResponseBudgetTest {
     private static final ZnodePath BIG = new ZnodePath("/big");
     private static final ZnodePath SMALL = new ZnodePath("/small");

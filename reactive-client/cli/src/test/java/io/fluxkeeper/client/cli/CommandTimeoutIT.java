@@ -7,11 +7,13 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The timeout covers the whole command, and does not affect the connection's keep-alive interval. */
+@Tag("slow")
 class CommandTimeoutIT {
     /** Mirrors the peer's {@code keepAliveIntervalMin} and {@code keepAliveIntervalMax}. */
     private static final int KEEP_ALIVE_MILLIS_MIN = 500;

@@ -16,9 +16,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the arguments, requests and output of {@code users} against a peer that stores one account. */
+@Tag("slow")
 class UsersCommandIT {
     private static final Zxid AT = Zxid.of(4, 17);
     private static final Stat STAT = new Stat(AT, AT, 0, 0, 0, 0, 0, SessionId.NONE, 0, 0, AT);

@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +54,7 @@ import reactor.core.publisher.Mono;
 /**
  * Checks {@code docs/reference/rsocket.md} by sending its examples through the server, with a replica that responds as documented.
  */
+@Tag("slow")
 class ApiDocumentTest {
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
 

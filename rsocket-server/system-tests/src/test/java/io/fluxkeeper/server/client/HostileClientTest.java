@@ -28,11 +28,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.netty.resources.LoopResources;
 
 /** Tests clients that send invalid data, send too much, or do not read. Each hits a limit without affecting others. */
+@Tag("slow")
 class HostileClientTest {
     private static final Zxid ZXID = Zxid.of(1, 1);
     private static final int UNFINISHED_BYTES_MAX = 4 << 20;

@@ -45,6 +45,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
@@ -52,6 +53,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Tests batched requests and responses against {@code docs/reference/pipeline.md}, and with hostile clients. */
+@Tag("slow")
 class PipelineResponderTest {
     private static final Zxid ZXID = Zxid.of(3, 9);
     private static final Stat STAT = new Stat(ZXID, ZXID, 1, 1, 0, 0, 0, SessionId.NONE, 0, 0, ZXID);

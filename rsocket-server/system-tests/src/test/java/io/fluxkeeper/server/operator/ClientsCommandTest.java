@@ -29,12 +29,14 @@ import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests listing connected clients and lock holders, for both protocols and their recipes. */
 @Timeout(180)
+@Tag("slow")
 class ClientsCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

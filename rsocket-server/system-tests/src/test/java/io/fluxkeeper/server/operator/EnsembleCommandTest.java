@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the output, changes and errors of {@code fluxkeeper ensemble}. */
 @Timeout(120)
+@Tag("slow")
 class EnsembleCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import reactor.core.publisher.Flux;
 
 /** Tests exporting a subtree to lines of text and importing it again. */
 @Timeout(120)
+@Tag("slow")
 class ExportCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the positions that {@code watch} prints and {@code --from} accepts. */
 @Timeout(120)
+@Tag("slow")
 class WatchPositionTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -17,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code watch … -- COMMAND} with real child processes. */
 @Timeout(120)
+@Tag("slow")
 class WatchProgramTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -21,10 +21,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
 /** Tests the links of two or three peers in one JVM, over loopback TCP. */
+@Tag("slow")
 class PeerLinksTest {
     private static LoopResources loops;
 

@@ -22,10 +22,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
 /** Tests snapshot transfer from peer 1 to peer 2 and in reverse, since both directions share one connection. */
+@Tag("slow")
 class SnapshotTransferTest {
     private static final Zxid APPLIED = Zxid.of(3, 20_000);
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +10,7 @@ import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import org.apache.curator.retry.RetryForever;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,8 +35,9 @@ import reactor.core.publisher.Mono;
 
 /** Tests that our locks, Curator's recipes and the locks of earlier clients share one wait queue. */
 @Timeout(120)
+@Tag("slow")
 class CuratorWaitQueueTest {
-    private static RecipeFixture scene;
+    private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
     private static CuratorFramework curator;
 
@@ -45,10 +48,10 @@ class CuratorWaitQueueTest {
 
     @BeforeAll
     static void start() throws InterruptedException {
-        scene = new RecipeFixture();
-        client = scene.client();
+        scene = new SinglePeerEnsemble();
+        client = scene.lastingClient();
         curator = CuratorFrameworkFactory.newClient(
-                scene.server.zooKeeperAddress().orElseThrow().toString(), new RetryForever(100));
+                scene.server().zooKeeperAddress().orElseThrow().toString(), new RetryForever(100));
         curator.start();
         curator.blockUntilConnected();
     }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +16,7 @@ import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -37,12 +39,13 @@ import reactor.core.scheduler.Schedulers;
 
 @Timeout(120)
 @SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
+@Tag("slow")
 class ElectionsTest {
-    private static RecipeFixture scene;
+    private static SinglePeerEnsemble scene;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeFixture();
+        scene = new SinglePeerEnsemble();
     }
 
     @AfterAll
@@ -74,11 +77,11 @@ class ElectionsTest {
 
     @Test
     void candidatesLeadInArrivalOrder() {
-        FluxkeeperClient client = scene.client();
+        FluxkeeperClient client = scene.lastingClient();
         List<Optional<Contender>> leaders = new CopyOnWriteArrayList<>();
         Disposable watching = Elections.of(client).leader("/office").subscribe(leaders::add);
         Disposable a = lead(client, "a");
-        FluxkeeperClient other = scene.client();
+        FluxkeeperClient other = scene.lastingClient();
         lead(other, "b");
         Disposable c = lead(client, "c");
         assertThat(names(client)).containsExactly("a", "b", "c");
@@ -115,10 +118,10 @@ class ElectionsTest {
 
     @Test
     void leaderThatLosesItsZnodeStopsAndRejoinsTheElection() {
-        FluxkeeperClient client = scene.client();
+        FluxkeeperClient client = scene.lastingClient();
         Disposable a = lead(client, "a");
         await().atMost(SOON).until(() -> log.contains("a leads"));
-        Disposable b = lead(scene.client(), "b");
+        Disposable b = lead(scene.lastingClient(), "b");
         String first = client.children("/office").block(SOON).names().stream()
                 .min(Comparator.comparing(name -> name.substring(name.lastIndexOf('-'))))
                 .orElseThrow();
@@ -137,7 +140,7 @@ class ElectionsTest {
         lines.start();
         Logger logger = (Logger) LoggerFactory.getLogger("io.fluxkeeper.client.connection.BlockedLoops");
         logger.addAppender(lines);
-        FluxkeeperClient client = scene.client(SOON);
+        FluxkeeperClient client = scene.lastingClient(SOON);
         AtomicBoolean end = new AtomicBoolean();
         var leading = Election.of("/named")
                 .lead(client, term -> Mono.fromRunnable(() -> spinUntil(end)))
@@ -171,7 +174,7 @@ class ElectionsTest {
         CountDownLatch begun = new CountDownLatch(1);
         AtomicBoolean end = new AtomicBoolean();
         AtomicLong rounds = new AtomicLong();
-        Disposable blocking = Elections.of(scene.client())
+        Disposable blocking = Elections.of(scene.lastingClient())
                 .lead(
                         "/blocked",
                         term -> Mono.fromRunnable(() -> {
@@ -198,7 +201,7 @@ class ElectionsTest {
     void leaderTaskOnItsOwnThreadIsInterrupted() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch interrupted = new CountDownLatch(1);
-        Disposable candidate = Elections.of(scene.client())
+        Disposable candidate = Elections.of(scene.lastingClient())
                 .lead(
                         "/own-thread",
                         term -> Mono.fromRunnable(() -> {
@@ -218,7 +221,7 @@ class ElectionsTest {
 
     @Test
     void finishedLeaderTaskReleasesLeadership() {
-        Elections elections = Elections.of(scene.client());
+        Elections elections = Elections.of(scene.lastingClient());
         assertThat(elections
                         .lead("/short", term -> Flux.just(1, 2))
                         .collectList()

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +11,7 @@ import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.server.FluxkeeperServer;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,14 +30,14 @@ import reactor.core.publisher.Mono;
 @Timeout(120)
 @SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 class LocksTest {
-    private static RecipeFixture scene;
+    private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
     private static Locks locks;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeFixture();
-        client = scene.client();
+        scene = new SinglePeerEnsemble();
+        client = scene.lastingClient();
         locks = Locks.of(client);
     }
 
@@ -54,7 +55,7 @@ class LocksTest {
         List<Mono<Integer>> calls = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             int call = i;
-            Mono<Integer> mono = Locks.of(scene.client())
+            Mono<Integer> mono = Locks.of(scene.lastingClient())
                     .usingLock("/order/a", fence -> {
                         numbers.add(fence.number());
                         order.add(call);
@@ -248,11 +249,11 @@ class LocksTest {
                 .hasMessage(
                         "lock option 'notice' (the safety margin) must be at most half of the session timeout of 10000 ms, but is 6000 ms");
         FluxkeeperClient sessionless = FluxkeeperClient.builder()
-                .addresses(scene.server.clientAddress().toString())
+                .addresses(scene.server().clientAddress().toString())
                 .withoutSession()
                 .connect()
                 .block(SOON);
-        FluxkeeperClient closed = scene.client();
+        FluxkeeperClient closed = scene.lastingClient();
         closed.close().block(SOON);
         assertThatThrownBy(
                         () -> Locks.of(closed).acquire(LockSpec.exclusive("/a")).block(SOON))

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +18,7 @@ import io.fluxkeeper.client.recipe.member.Membership;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
 import io.fluxkeeper.client.recipe.member.ServicePicker;
 import io.fluxkeeper.client.recipe.member.Services;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -35,13 +36,13 @@ import reactor.core.publisher.Sinks;
 @Timeout(120)
 @SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 class MembersTest {
-    private static RecipeFixture scene;
+    private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeFixture();
-        client = scene.client();
+        scene = new SinglePeerEnsemble();
+        client = scene.lastingClient();
     }
 
     @AfterAll
@@ -58,7 +59,7 @@ class MembersTest {
                 .subscribe(seen::add);
         await().atMost(SOON).until(() -> seen.size() == 1);
         Membership a = groups.join("/workers", "a", "1".getBytes(UTF_8)).block(SOON);
-        FluxkeeperClient other = scene.client();
+        FluxkeeperClient other = scene.lastingClient();
         Groups.of(other).join("/workers", "b", null).block(SOON);
         a.update("2".getBytes(UTF_8)).block(SOON);
         client.delete("/workers/a").block(SOON); // the member recreates its znode after this deletion
@@ -86,7 +87,7 @@ class MembersTest {
 
     @Test
     void joinWaitsWhileAnotherMemberHoldsTheName() {
-        FluxkeeperClient earlier = scene.client();
+        FluxkeeperClient earlier = scene.lastingClient();
         Groups.of(earlier).join("/names", "a", "earlier".getBytes(UTF_8)).block(SOON);
         Mono<Membership> later =
                 Groups.of(client).join("/names", "a", "later".getBytes(UTF_8)).cache();
@@ -118,7 +119,7 @@ class MembersTest {
 
     @Test
     void dataThatAreTooLargeAreRefusedAndTheMemberStays() {
-        FluxkeeperClient owner = scene.client(Duration.ofSeconds(1));
+        FluxkeeperClient owner = scene.lastingClient(Duration.ofSeconds(1));
         Membership a = Groups.of(owner).join("/large", "a", "1".getBytes(UTF_8)).block(SOON);
         assertThatThrownBy(() -> a.update(new byte[3_000_000]).block(SOON)).isInstanceOf(BadRequestException.class);
         client.delete("/large/a").block(SOON);
@@ -130,7 +131,7 @@ class MembersTest {
 
     @Test
     void membershipFailsWhenItsClientIsClosed() {
-        FluxkeeperClient owner = scene.client();
+        FluxkeeperClient owner = scene.lastingClient();
         Membership a = Groups.of(owner).join("/told", "a", null).block(SOON);
         owner.close().block(SOON);
         assertThatThrownBy(() -> a.over().block(SOON)).isInstanceOf(ClientClosedException.class);

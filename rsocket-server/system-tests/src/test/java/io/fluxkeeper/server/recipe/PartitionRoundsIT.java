@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,6 +24,7 @@ import reactor.core.publisher.Mono;
  * Workers, including the assigner, randomly join, die, or are cut off for twice their session timeout. The seed
  * determines the sequence of these events.
  */
+@Tag("slow")
 class PartitionRoundsIT {
     private static final int ROUNDS = Integer.getInteger("partition.rounds", 3);
     private static final long SEED = Long.getLong("partition.seed", 1);

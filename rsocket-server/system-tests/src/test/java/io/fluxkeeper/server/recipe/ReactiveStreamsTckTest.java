@@ -1,12 +1,13 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.lang.reflect.Method;
 import java.util.Comparator;
 import java.util.List;
@@ -34,9 +35,9 @@ class ReactiveStreamsTckTest {
     private static final long DROP_REFERENCES_MILLIS = 2_000;
 
     @AutoClose
-    private static final RecipeFixture SCENE = new RecipeFixture();
+    private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
 
-    private final FluxkeeperClient client = SCENE.client(SOON);
+    private final FluxkeeperClient client = SCENE.lastingClient(SOON);
 
     @TestFactory
     Stream<DynamicTest> watch() {
@@ -58,7 +59,7 @@ class ReactiveStreamsTckTest {
     }
 
     private Stream<DynamicTest> rules(Function<FluxkeeperClient, Flux<TreeEvent>> stream) {
-        FluxkeeperClient closed = SCENE.client();
+        FluxkeeperClient closed = SCENE.lastingClient();
         closed.close().block(SOON);
         List<Method> rules = Stream.of(PublisherVerification.class.getMethods())
                 .filter(method -> method.getName().matches("(required|stochastic)_.*"))

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +9,7 @@ import example.LeaderExamples;
 import example.LockExamples;
 import example.MemberExamples;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,13 +36,13 @@ class RecipesPageTest {
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
-    private static RecipeFixture scene;
+    private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeFixture();
-        client = scene.client();
+        scene = new SinglePeerEnsemble();
+        client = scene.lastingClient();
     }
 
     @AfterAll

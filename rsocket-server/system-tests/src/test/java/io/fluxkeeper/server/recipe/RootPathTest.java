@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +22,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -38,13 +39,13 @@ import org.junit.jupiter.api.Timeout;
 class RootPathTest {
     private static final byte[] ONE = {'1'};
 
-    private static RecipeFixture scene;
+    private static SinglePeerEnsemble scene;
     private static FluxkeeperClient whole;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeFixture();
-        whole = scene.client();
+        scene = new SinglePeerEnsemble();
+        whole = scene.lastingClient();
         await("the service has raised its semantics version")
                 .atMost(SOON)
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
@@ -57,7 +58,7 @@ class RootPathTest {
     }
 
     private static FluxkeeperClient below(String root) {
-        return scene.client(builder -> builder.root(root));
+        return scene.lastingClient(builder -> builder.root(root));
     }
 
     @Test
@@ -216,7 +217,7 @@ class RootPathTest {
     }
 
     private static String address(String root) {
-        return scene.server.clientAddress() + root;
+        return scene.server().clientAddress() + root;
     }
 
     private static String run(int expectedCode, String root, String... words) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.barrier.Barrier;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +15,7 @@ import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.QueueFullException;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import io.fluxkeeper.testing.simulated.SimulatedProcess;
 import io.fluxkeeper.testing.simulated.Simulation;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class WorkTest {
     private static final AtomicInteger PATHS = new AtomicInteger();
 
     @AutoClose
-    private static final RecipeFixture SCENE = new RecipeFixture();
+    private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
 
     private interface Recipe {
         Flux<?> run(FluxkeeperClient client, String path, Mono<String> work);
@@ -99,7 +100,7 @@ class WorkTest {
     void releaseWaitsUntilBlockingWorkHasReturned(Recipe recipe) {
         String path = "/blocking" + PATHS.incrementAndGet();
         Semaphore cleanup = new Semaphore(0);
-        Disposable first = recipe.run(SCENE.client(SOON), path, Work.blocking(() -> {
+        Disposable first = recipe.run(SCENE.lastingClient(SOON), path, Work.blocking(() -> {
                     try {
                         events.add("first");
                         new CountDownLatch(1).await();
@@ -112,7 +113,7 @@ class WorkTest {
                 .subscribe();
         await().atMost(SOON).until(() -> events.contains("first"));
         Disposable second =
-                recipe.run(SCENE.client(SOON), path, endless("second")).subscribe();
+                recipe.run(SCENE.lastingClient(SOON), path, endless("second")).subscribe();
 
         first.dispose();
         await().atMost(SOON).during(Duration.ofMillis(200)).until(cleanup::hasQueuedThreads);

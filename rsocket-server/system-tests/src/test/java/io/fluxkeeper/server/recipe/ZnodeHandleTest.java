@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,6 +30,7 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -47,14 +48,14 @@ class ZnodeHandleTest {
     record Limits(int requests) {}
 
     @AutoClose
-    private static final RecipeFixture SCENE = new RecipeFixture();
+    private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
 
-    private final FluxkeeperClient client = SCENE.client();
+    private final FluxkeeperClient client = SCENE.lastingClient();
 
     /** A new ensemble starts serving shortly before it supports ACLs and conditions. */
     @BeforeAll
     static void awaitTheNewestVersion() {
-        FluxkeeperClient client = SCENE.client();
+        FluxkeeperClient client = SCENE.lastingClient();
         await().atMost(SOON)
                 .until(() -> client.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
@@ -195,7 +196,7 @@ class ZnodeHandleTest {
     @Test
     void resourcesAreReleasedAtTheEndOfTry() {
         try (FluxkeeperConnection connection = FluxkeeperClient.builder()
-                .addresses(SCENE.server.clientAddress().toString())
+                .addresses(SCENE.server().clientAddress().toString())
                 .open()) {
             FluxkeeperClient own = connection.client();
             own.at("/try/own")
@@ -216,7 +217,7 @@ class ZnodeHandleTest {
     @Test
     void clientThatConnectsInTheBackgroundReportsAWrongUser() {
         FluxkeeperClient refused = FluxkeeperClient.builder()
-                .addresses(SCENE.server.clientAddress().toString())
+                .addresses(SCENE.server().clientAddress().toString())
                 .authenticate("user", "nobody:secret")
                 .start();
         try {

@@ -15,10 +15,12 @@ import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests back-pressure and eviction when a TLS handler sits between the socket and the frame reader. */
+@Tag("slow")
 class FrameReaderTlsTest implements FrameReader.Gate {
     private static final int BUFFERED_BYTES_MAX = 100_000;
 

@@ -16,11 +16,13 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output that health checks, status pages and dashboards rely on. */
+@Tag("slow")
 class HealthCheckTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

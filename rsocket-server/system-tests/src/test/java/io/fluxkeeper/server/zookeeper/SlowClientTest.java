@@ -15,10 +15,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
 /** Tests back-pressure: responses are produced only as fast as a slow client reads them. */
+@Tag("slow")
 class SlowClientTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int VALUE_BYTES = 1_000_000;

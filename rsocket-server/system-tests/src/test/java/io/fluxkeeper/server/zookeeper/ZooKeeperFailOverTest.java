@@ -19,9 +19,11 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests ZooKeeper's own client when the leader that it is connected to dies. */
+@Tag("slow")
 class ZooKeeperFailOverTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -26,6 +26,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** A partition's fence is valid for one grant. */
+@Tag("slow")
 class PartitionFenceTest {
     /** A worker that releases each lost partition immediately. */
     private static final class Owner {
@@ -72,7 +73,6 @@ class PartitionFenceTest {
     }
 
     @Test
-    @Tag("slow")
     @Timeout(600)
     void onlyTheCurrentGrantIsAcceptedAmongAHundredThousand() {
         onlyTheCurrentGrantIsAccepted(6, 100_000);

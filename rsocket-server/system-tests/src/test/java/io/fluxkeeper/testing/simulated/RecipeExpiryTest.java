@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 
 /** Expires the session at each step of a recipe. With a lasting client, the recipe must continue. */
+@Tag("slow")
 class RecipeExpiryTest {
     private static final int CALLS_MAX = 100;
     private static final Duration LONG_PAUSE = SimulatedEnsemble.SESSION_TIMEOUT.plusMillis(500);

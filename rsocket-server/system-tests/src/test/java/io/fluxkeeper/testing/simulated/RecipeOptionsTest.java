@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Re-entry, time limits, repeated runs, commit writes, and the limits under which queues must keep moving. */
+@Tag("slow")
 class RecipeOptionsTest {
     private static final Tasks<Integer, Integer> RUN = Tasks.of("/run", Integer.class, Integer.class);
     private static final SharedQueue<Integer> QUEUE = SharedQueue.of("/queue", Integer.class);

@@ -9,10 +9,12 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The leader's process stands still while its connections stay open. Times are virtual, with the default timing. */
+@Tag("slow")
 class SilentLeaderTest {
     private static final Simulation THREE = Simulation.peers(3).seeds(Integer.getInteger("simulated.seeds", 5));
     private static final Duration SETTLED = ofSeconds(6);

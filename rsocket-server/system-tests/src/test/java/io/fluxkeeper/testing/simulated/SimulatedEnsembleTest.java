@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests that each simulated fault affects an application as the real fault would. */
+@Tag("slow")
 class SimulatedEnsembleTest {
     private static final Simulation THREE = Simulation.peers(3).seeds(Integer.getInteger("simulated.seeds", 5));
     private static final Counter VISITS = Counter.of("/visits");

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -32,6 +33,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests the messages for failures and usage errors, and the examples of the manual. */
+@Tag("slow")
 class SimulationTest {
     private static final Simulation ONCE = Simulation.peers(1).seeds(1);
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");

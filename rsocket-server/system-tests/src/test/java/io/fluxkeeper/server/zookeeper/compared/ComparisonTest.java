@@ -18,11 +18,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs each scenario on ZooKeeper and on this server, and compares what the clients receive. */
+@Tag("slow")
 class ComparisonTest {
     private static final int STEPS = 150;
     private static final long FIRST_SEED = Long.getLong("compare.seed", 1);

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests DIGEST-MD5 authentication with user names and passwords, as Kafka uses it. */
+@Tag("slow")
 class DigestMd5Test {
     private static final Duration SOON = Duration.ofSeconds(60);
 
