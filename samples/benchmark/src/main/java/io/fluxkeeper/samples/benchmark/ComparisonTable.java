@@ -77,7 +77,7 @@ final class ComparisonTable {
                 + " ms. A write through a follower adds a third round trip.";
     }
 
-    private static List<String> withRuler(String header) {
+    static List<String> withRuler(String header) {
         return List.of(header, header.replaceAll("[^|]+", "---"));
     }
 

@@ -50,7 +50,7 @@ record TailResult(
      */
     static List<String> table(Map<String, List<TailResult>> launchesByService) {
         String header = "| figure | " + String.join(" | ", launchesByService.keySet()) + " |";
-        List<String> lines = new ArrayList<>(List.of(header, header.replaceAll("[^|]+", "---")));
+        List<String> lines = new ArrayList<>(ComparisonTable.withRuler(header));
         List<List<TailResult>> services = List.copyOf(launchesByService.values());
         for (Figure figure : FIGURES) {
             List<String> cells = new ArrayList<>(List.of(figure.name));

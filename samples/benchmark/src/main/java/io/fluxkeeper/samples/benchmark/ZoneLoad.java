@@ -160,7 +160,7 @@ public final class ZoneLoad {
     private double medianDelays(int count, Step step) throws InterruptedException {
         List<Double> delays = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            Thread.sleep(delay.multipliedBy(3).toMillis()); // the messages of the last step are still under way
+            Thread.sleep(delay.multipliedBy(3).toMillis()); // the previous step still has messages in flight
             long began = System.nanoTime();
             step.run();
             delays.add((double) (System.nanoTime() - began) / delay.toNanos());

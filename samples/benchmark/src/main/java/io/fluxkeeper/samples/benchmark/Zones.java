@@ -65,8 +65,7 @@ public final class Zones extends Experiment {
             String header = services.stream()
                     .map(ServiceSpec::name)
                     .collect(Collectors.joining(" | ", "| one-way delays | ", " |"));
-            out.println(header);
-            out.println(header.replaceAll("[^|]+", "---"));
+            ComparisonTable.withRuler(header).forEach(out::println);
             for (int row = 0; row < ZoneLoad.FIGURES.size(); row++) {
                 StringBuilder line = new StringBuilder("| " + ZoneLoad.FIGURES.get(row));
                 for (List<String> column : columns) {
