@@ -48,6 +48,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /** The checkpoint interval is at most this many times the configured interval. */
     private static final int INTERVAL_STRETCH_MAX = 10;
 
+    /** After a step of work that can wait, the thread rests this many times as long, which leaves the CPU to requests. */
+    private static final int IDLE_STEP_REST = 3;
+
     /** Compaction looks for unreferenced blobs at least this often, however little is written. */
     private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(1);
 
@@ -267,7 +270,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 return WorkerThread.UNTIL_WOKEN;
             }
             long rest = parkNanos();
-            return store.idleStep() ? 0 : rest;
+            long start = System.nanoTime();
+            return store.idleStep() ? Math.min(rest, IDLE_STEP_REST * (System.nanoTime() - start)) : rest;
         } catch (IOException | RuntimeException | Error broken) {
             failed = true; // after this the store must not be written again
             throw broken;
