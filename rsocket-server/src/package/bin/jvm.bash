@@ -25,6 +25,7 @@ INITIAL_HEAP='-X?ms|-XX:((Initial|Min)HeapSize|InitialRAM)'
 YOUNG_SIZE='-Xmn|-XX:((Max)?NewSize|NewRatio|OldSize|G1(Max)?NewSizePercent)'
 FREE_RATIO='-XX:M(in|ax)HeapFreeRatio'
 TENURING='-XX:((Max|Initial)TenuringThreshold|[+-](Always|Never)Tenure)'
+HUGE_PAGES='-XX:[+-]Use(TransparentHugePages|LargePages|HugeTLBFS|SHM)'
 
 # Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
 options=(-Dsun.misc.unsafe.memory.access=allow)
@@ -94,6 +95,12 @@ conflicts() {
   fi
 }
 
+# Whether Linux gives transparent huge pages only to programs that ask. Where they are off, asking causes a warning.
+huge_pages_on_request() {
+  local file=/sys/kernel/mm/transparent_hugepage/enabled
+  [[ -r $file && $(< "$file") == *'[madvise]'* ]]
+}
+
 add_server_options() {
   local given option defaults='' collector=''
   # An operator may have edited server.options.
@@ -111,6 +118,10 @@ add_server_options() {
   for option in $defaults; do
     conflicts "$option" "$given" || options+=("$option")
   done
+  # Huge pages save page faults during collections, and TLB misses. Other collectors need more from the kernel.
+  if [ -n "$defaults" ] && ! has "$HUGE_PAGES" "$given" && huge_pages_on_request; then
+    options+=(-XX:+UseTransparentHugePages)
+  fi
   options+=("@$home/bin/server.options")
   # Repeat the user's heap size, because the command line overrides JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS.
   for option in $user; do

@@ -60,6 +60,9 @@ class LauncherScriptIT {
             FLUXKEEPER_SERVER_OPTS | -XX:InitialHeapSize=64m -Xmx512m       | InitialHeapSize=67108864
             FLUXKEEPER_SERVER_OPTS | -Xms1g -Xmx2g -XX:MaxNewSize=512m      | MaxNewSize=536870912
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:InitialTenuringThreshold=5  | InitialTenuringThreshold=5
+            FLUXKEEPER_SERVER_OPTS | -Xmx256m                               | InitialHeapSize=201326592
+            FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:MetaspaceSize=32m           | MetaspaceSize=33554432
+            JAVA_TOOL_OPTIONS      | -XX:-UseTransparentHugePages           | -UseTransparentHugePages
             FLUXKEEPER_SERVER_OPTS | -Xmx512m -XX:MaxNewSize=50m            | MaxNewSize=52428800
             FLUXKEEPER_SERVER_OPTS | -Xmx512m -XX:+UseG1GC                  | +UseG1GC
             FLUXKEEPER_SERVER_OPTS | -Xmx512m -XX:MaxGCPauseMillis=20       | +UseG1GC
@@ -77,6 +80,17 @@ class LauncherScriptIT {
                 .environment("FLUXKEEPER_SERVER_OPTS", variable.startsWith("FLUXKEEPER") ? options + print : print);
 
         assertThat(run(server)).contains("-XX:" + flag + " ").hasLineCount(1);
+    }
+
+    @Test
+    void peerAsksForHugePagesWhereLinuxGivesThemOnRequest() throws IOException {
+        Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+        boolean onRequest = Files.isReadable(mode) && Files.readString(mode).contains("[madvise]");
+
+        String flags =
+                run(launcher("server").environment("FLUXKEEPER_SERVER_OPTS", "-XX:+PrintCommandLineFlags -version"));
+
+        assertThat(flags.contains("-XX:+UseTransparentHugePages")).isEqualTo(onRequest);
     }
 
     @Test
