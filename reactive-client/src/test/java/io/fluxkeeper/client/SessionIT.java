@@ -115,7 +115,7 @@ class SessionIT {
                 .isInstanceOf(NotReachableException.class)
                 .hasMessage("no peer of [" + server.address() + ", " + other.address()
                         + "] opened a session within 1500 ms; last error: " + server.address()
-                        + " did not answer within 1000 ms");
+                        + " is reachable, but did not serve within 1000 ms; it may have no quorum");
     }
 
     @Test

@@ -81,8 +81,15 @@ public final class Connector {
                 tls);
     }
 
-    /** Returns the error for a connect timeout. */
-    public NotReachableException timeoutError(Address address) {
+    /** Returns the error for a peer that answered the connection's setup, but not its first request. */
+    public NotReachableException notServingError(Address address) {
+        return new NotReachableException(
+                address + " is reachable, but did not serve within " + connectTimeout.toMillis()
+                        + " ms; it may have no quorum",
+                null);
+    }
+
+    private NotReachableException timeoutError(Address address) {
         return new NotReachableException(address + " did not answer within " + connectTimeout.toMillis() + " ms", null);
     }
 

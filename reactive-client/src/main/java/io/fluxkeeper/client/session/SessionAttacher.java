@@ -216,7 +216,7 @@ final class SessionAttacher {
             link = found;
             Duration left = peerTimeout.minusNanos(loop.nanos() - peer.sinceNanos());
             timeout = loop.after(
-                    left.isNegative() ? Duration.ZERO : left, () -> refused(connector.timeoutError(peer.address())));
+                    left.isNegative() ? Duration.ZERO : left, () -> refused(connector.notServingError(peer.address())));
             if (listener.isReadOnly()) {
                 found.request(
                         Routes.PEER_READ_ONLY,

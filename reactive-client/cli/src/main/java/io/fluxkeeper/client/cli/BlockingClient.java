@@ -326,7 +326,10 @@ final class BlockingClient implements AutoCloseable {
         try {
             return awaitWithDeadline(mono);
         } catch (TimeoutException late) {
-            throw new NotReachableException("no peer answered within " + timeout.toMillis() + " ms", null);
+            throw new NotReachableException(
+                    "no peer answered within " + timeout.toMillis()
+                            + " ms; 'fluxkeeper status' shows whether the peers have a quorum",
+                    null);
         }
     }
 

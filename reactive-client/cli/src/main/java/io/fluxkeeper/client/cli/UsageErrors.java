@@ -62,6 +62,7 @@ final class UsageErrors {
             Map.entry("--endpoints", CONNECT_HINT),
             Map.entry("-w", "use the watch command"),
             Map.entry("-s", "use the stat command"),
+            Map.entry("--stale", "use --allow-stale, with get, ls or stat"),
             Map.entry("-t", "use --timeout TIME"),
             Map.entry("--ttl", "use the create command"));
 

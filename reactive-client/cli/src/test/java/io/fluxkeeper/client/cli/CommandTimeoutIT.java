@@ -58,7 +58,11 @@ class CommandTimeoutIT {
         peer.slowly(Duration.ofMillis(1_200)).silentTo(ClientRequest.GetData.class);
 
         assertThat(CliResult.of("--timeout", "2s", "-c", peer.address(), "get", "/a"))
-                .isEqualTo(new CliResult(3, "", "fluxkeeper: no peer answered within 2000 ms\n"));
+                .isEqualTo(new CliResult(
+                        3,
+                        "",
+                        "fluxkeeper: no peer answered within 2000 ms; 'fluxkeeper status' shows whether"
+                                + " the peers have a quorum\n"));
     }
 
     @Test

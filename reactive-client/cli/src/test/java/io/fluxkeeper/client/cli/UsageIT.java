@@ -53,6 +53,7 @@ class UsageIT {
             --json backup | the command 'backup' must be the first argument, as in 'fluxkeeper backup --help' (see fluxkeeper --help)
             --json server | the command 'server' must be the first argument, as in 'fluxkeeper server --help' (see fluxkeeper --help)
             help crate | there is no command 'crate'; did you mean create? (see fluxkeeper --help)
+            get --stale /a        | there is no option --stale; use --allow-stale, with get, ls or stat (see fluxkeeper get --help)
             get --linearisable /a | there is no option --linearisable; did you mean --linearizable? (see fluxkeeper get --help)
             -server h:1 get /a | there is no option -server; use -c HOST:PORT (see fluxkeeper --help)
             -h 10.0.0.3 -p 7400 get /a | -h prints the help; to connect to a peer, use -c 10.0.0.3:7400 (see fluxkeeper --help)
