@@ -81,6 +81,7 @@
         <include>rsocket-server/docs/**</include>
         <include>rsocket-server/system-tests/src/test/java/example/*.java</include>
         <include>samples/*/README.md</include>
+        <include>samples/benchmark/latency.svg</include>
         <include>samples/kotlin/src/test/kotlin/CoroutinesTest.kt</include>
         <include>samples/spring-boot/src/main/java/example/Greeter.java</include>
       </includes>
