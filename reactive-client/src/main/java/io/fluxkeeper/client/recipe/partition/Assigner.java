@@ -9,6 +9,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.WorkerAssignment;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.partition;
 
+import io.fluxkeeper.client.recipe.support.WorkerAssignment;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;

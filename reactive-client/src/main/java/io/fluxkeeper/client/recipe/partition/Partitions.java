@@ -13,6 +13,7 @@ import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.WorkerAssignment;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -9,6 +9,7 @@ import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
+import io.fluxkeeper.client.recipe.support.WorkerAssignment;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.CreateMode;

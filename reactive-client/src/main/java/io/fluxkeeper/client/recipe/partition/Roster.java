@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.partition;
 
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.recipe.support.WorkerAssignment;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
+import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.Claim;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;

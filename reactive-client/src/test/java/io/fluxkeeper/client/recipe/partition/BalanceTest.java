@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.recipe.support.WorkerAssignment;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

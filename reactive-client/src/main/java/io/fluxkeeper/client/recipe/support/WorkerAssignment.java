@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.partition;
+package io.fluxkeeper.client.recipe.support;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -14,14 +14,14 @@ import java.util.BitSet;
  * @param has the partitions assigned to the worker
  * @param leaving revoked partitions that the worker has not released yet
  */
-record WorkerAssignment(String worker, int weight, BitSet has, BitSet leaving) {
+public record WorkerAssignment(String worker, int weight, BitSet has, BitSet leaving) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The JSON representation. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     private record Stored(String worker, int weight, String has, String leaving) {}
 
-    static WorkerAssignment of(byte[] data, int partitions) throws IOException {
+    public static WorkerAssignment of(byte[] data, int partitions) throws IOException {
         Stored stored = JSON.readValue(data, Stored.class);
         return new WorkerAssignment(
                 stored.worker,
@@ -30,7 +30,7 @@ record WorkerAssignment(String worker, int weight, BitSet has, BitSet leaving) {
                 Ranges.parse(stored.leaving, partitions));
     }
 
-    byte[] data() {
+    public byte[] data() {
         try {
             return JSON.writeValueAsBytes(new Stored(worker, weight, Ranges.text(has), Ranges.text(leaving)));
         } catch (JsonProcessingException impossible) {
@@ -38,12 +38,12 @@ record WorkerAssignment(String worker, int weight, BitSet has, BitSet leaving) {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return has.isEmpty() && leaving.isEmpty();
     }
 
     /** Returns a copy with the given number of partitions, highest first, moved from {@code has} to {@code leaving}. */
-    WorkerAssignment revoking(int partitions) {
+    public WorkerAssignment revoking(int partitions) {
         BitSet less = (BitSet) has.clone();
         BitSet more = (BitSet) leaving.clone();
         for (int i = 0; i < partitions; i++) {
@@ -54,7 +54,7 @@ record WorkerAssignment(String worker, int weight, BitSet has, BitSet leaving) {
         return new WorkerAssignment(worker, weight, less, more);
     }
 
-    WorkerAssignment assigning(BitSet partitions) {
+    public WorkerAssignment assigning(BitSet partitions) {
         BitSet more = (BitSet) has.clone();
         more.or(partitions);
         return new WorkerAssignment(worker, weight, more, leaving);

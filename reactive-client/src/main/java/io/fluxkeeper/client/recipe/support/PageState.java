@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.task;
+package io.fluxkeeper.client.recipe.support;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.fluxkeeper.core.znode.Json;
@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of the tasks in one page (a slice of a batch of {@link Tasks}). Workers of older releases update it for each task. Once a run is on its queue, it is written only when the run is over.
+ * The status of the tasks in one page (a slice of a batch of {@code Tasks}). Workers of older releases update it for each task. Once a run is on its queue, it is written only when the run is over.
  *
  * @param done the tasks that have a result
  * @param failed the tasks that have used up their attempts, with the reason
@@ -19,26 +19,26 @@ import org.jspecify.annotations.Nullable;
  * @param begun the number of unfinished starts per task; a start stays unfinished if the worker dies or loses the page
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-record PageState(
+public record PageState(
         SortedSet<Integer> done,
         SortedMap<Integer, String> failed,
         Map<Integer, Integer> failures,
         Map<Integer, Integer> begun) {
     private static final int REASON_CHARACTERS_MAX = 500;
 
-    static final PageState NEW = new PageState(new TreeSet<>(), new TreeMap<>(), Map.of(), Map.of());
+    public static final PageState NEW = new PageState(new TreeSet<>(), new TreeMap<>(), Map.of(), Map.of());
 
-    static final Json<PageState> JSON = Json.of(PageState.class);
+    public static final Json<PageState> JSON = Json.of(PageState.class);
 
-    static PageState of(byte @Nullable [] data) {
+    public static PageState of(byte @Nullable [] data) {
         return Objects.requireNonNullElse(JSON.read(data), NEW);
     }
 
-    static String shortened(String reason) {
+    public static String shortened(String reason) {
         return reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX) + "...";
     }
 
-    PageState withoutFailed() {
+    public PageState withoutFailed() {
         return new PageState(done, new TreeMap<>(), failures, begun);
     }
 }

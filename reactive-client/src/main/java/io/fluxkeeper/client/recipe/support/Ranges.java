@@ -1,13 +1,13 @@
-package io.fluxkeeper.client.recipe.partition;
+package io.fluxkeeper.client.recipe.support;
 
 import java.util.BitSet;
 import java.util.StringJoiner;
 
 /** Sets of partitions as text, such as {@code 0-4,7}. */
-final class Ranges {
+public final class Ranges {
     private Ranges() {}
 
-    static String text(BitSet set) {
+    public static String text(BitSet set) {
         StringJoiner text = new StringJoiner(",");
         int from = set.nextSetBit(0);
         while (from >= 0) {
@@ -19,7 +19,7 @@ final class Ranges {
     }
 
     /** @throws IllegalArgumentException if the text is malformed or names a partition outside 0 to {@code count - 1} */
-    static BitSet parse(String text, int count) {
+    public static BitSet parse(String text, int count) {
         BitSet set = new BitSet();
         if (text.isEmpty()) {
             return set;

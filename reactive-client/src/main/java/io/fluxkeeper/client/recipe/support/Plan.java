@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.task;
+package io.fluxkeeper.client.recipe.support;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -6,7 +6,7 @@ import io.fluxkeeper.core.znode.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a run (one batch of {@link Tasks}).
+ * The definition of a run (one batch of {@code Tasks}).
  *
  * @param pages the number of slices in which the inputs and states are stored
  * @param attempts the maximum number of attempts per task
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record Plan(
+public record Plan(
         int tasks,
         int pages,
         int attempts,
@@ -24,23 +24,23 @@ record Plan(
         @Nullable String queue,
         @Nullable Long retryDelayMillis,
         @Nullable Long timeLimitMillis) {
-    static final Json<Plan> JSON = Json.of(Plan.class);
+    public static final Json<Plan> JSON = Json.of(Plan.class);
 
     /** Returns the number of a page's first task. If {@code page == pages}, returns the total number of tasks. */
-    int firstOf(int page) {
+    public int firstOf(int page) {
         return (int) ((long) page * tasks / pages);
     }
 
-    int pageOf(int task) {
+    public int pageOf(int task) {
         return (int) (((task + 1L) * pages - 1) / tasks);
     }
 
-    String id() {
+    public String id() {
         return queue == null ? submission : queue;
     }
 
     /** An older worker logs the new {@code submission} as part of a missing path. */
-    Plan onQueue() {
+    public Plan onQueue() {
         return new Plan(
                 tasks,
                 pages,
