@@ -6,6 +6,7 @@ import * as overview from "./overview.js";
 import { follow, get, signedIn, signIn, UNAUTHORIZED } from "./peer.js";
 import * as peers from "./peers.js";
 import * as quotas from "./quotas.js";
+import * as recipes from "./recipes.js";
 import * as route from "./route.js";
 import * as search from "./search.js";
 import { $, escapeInvisible } from "./text.js";
@@ -15,7 +16,7 @@ import * as znode from "./znode.js";
 
 const RETRY_MILLIS = 2000;
 const POLL_MILLIS = 3000;
-const POLLED = { overview, peers, clients, users, quotas };
+const POLLED = { overview, recipes, peers, clients, users, quotas };
 
 const changeStream = new AbortController();
 const polling = new Set(); // the views with a request in flight
@@ -39,7 +40,7 @@ async function submitSignIn(event) {
   $("who").textContent = escapeInvisible("Signed in as " + signedIn());
   $("sign-in").hidden = true;
   $("views").hidden = $("leave").hidden = false;
-  [tree, znode, search, changes, clients, users, quotas].forEach(module => module.start());
+  [tree, znode, search, recipes, changes, clients, users, quotas].forEach(module => module.start());
   addEventListener("hashchange", navigate);
   navigate();
   setInterval(() => poll(view), POLL_MILLIS);

@@ -1,12 +1,12 @@
-// Routing by URL fragment: #/VIEW for a view, or #/znodes/PATH for a znode. Signing in preserves the fragment, so the
-// URL can be shared as a link.
+// Routing by URL fragment: #/VIEW for a view, or #/VIEW/PATH for a znode or subtree. Signing in preserves the
+// fragment, so the URL can be shared as a link.
 
 import { createElement } from "./text.js";
 
 export const parentOf = path => path.slice(0, Math.max(1, path.lastIndexOf("/")));
 export const childOf = (parent, name) => (parent === "/" ? "" : parent) + "/" + name;
 
-export const locationOf = path => "#/znodes" + path.split("/").map(encodeURIComponent).join("/");
+export const locationOf = (path, view = "znodes") => "#/" + view + path.split("/").map(encodeURIComponent).join("/");
 export const linkTo = (path, text = path) => createElement("a", text, { href: locationOf(path), class: "path" });
 
 export function openZnode(path) {

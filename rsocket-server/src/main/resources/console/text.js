@@ -81,7 +81,7 @@ export function update(parent, children) {
     const old = parent.children[index];
     if (!old) {
       parent.append(child);
-    } else if (child.tagName === "TR" && old.className === child.className) {
+    } else if (child.matches("tr, table, li.card") && old.cloneNode().isEqualNode(child.cloneNode())) {
       update(old, [...child.children]);
     } else if (!old.isEqualNode(child)) {
       old.replaceWith(child);

@@ -25,6 +25,19 @@ export function decode(bytes, whole) {
   }
 }
 
+/** Returns the parser's complaint about the text, or null if the text is valid JSON. */
+export function jsonError(text) {
+  try {
+    JSON.parse(text);
+    return null;
+  } catch (error) {
+    return error.message;
+  }
+}
+
+/** Whether the text is a JSON object or array. A number or a word such as true may be JSON only by accident. */
+export const isJsonDocument = text => text !== null && /^\s*[{[]/.test(text) && jsonError(text) === null;
+
 export const preview = bytes => decode(bytes, false) ?? "(binary data)";
 
 /**

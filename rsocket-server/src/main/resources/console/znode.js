@@ -10,7 +10,7 @@ import { childOf, linkTo, openZnode, parentOf } from "./route.js";
 import * as stat from "./stat.js";
 import { $, confirmDialog, createElement, escapeInvisible, escapeInvisibleInLines, formatJson, isPlain, reporting, update } from "./text.js";
 import { counted, number, size } from "./units.js";
-import { download, HEX_BYTES_MAX, hexDump, load, preview, WRITE_BYTES_MAX } from "./value.js";
+import { download, HEX_BYTES_MAX, hexDump, isJsonDocument, jsonError, load, preview, WRITE_BYTES_MAX } from "./value.js";
 
 const RELOAD_DELAY_MILLIS = 300;
 
@@ -20,7 +20,7 @@ let displayedPath = null; // the selected path if its znode has been displayed, 
 let loaded = null; // the znode as last read, or null
 
 export function start() {
-  $("edit").addEventListener("submit", reporting("error", () => write(loaded, fromField($("value").value, loaded.text))));
+  $("edit").addEventListener("submit", reporting("error", save));
   $("remove").addEventListener("click", reporting("error", removeShown));
   $("download").addEventListener("click", reporting("error", () => download(loaded.path)));
   $("upload").addEventListener("click", () => $("file").click());
@@ -214,6 +214,21 @@ function showJson(text) {
   $("formatted-json").textContent = escapeInvisibleInLines(json ?? "");
 }
 
+async function save() {
+  const known = loaded;
+  const text = fromField($("value").value, known.text);
+  if (await mayReplace(known, text)) {
+    await write(known, text);
+  }
+}
+
+/** Asks before invalid JSON replaces a JSON object or array, because the programs that read the znode would fail. */
+async function mayReplace(znode, text) {
+  const error = znode.whole && isJsonDocument(znode.text) ? jsonError(text) : null;
+  return error === null
+    || confirmDialog(`${znode.path} holds valid JSON, but the new value is not valid JSON. Save it anyway?`, "Save anyway", error);
+}
+
 async function upload() {
   const known = loaded;
   const [file] = $("file").files;
@@ -221,7 +236,8 @@ async function upload() {
   if (file.size > WRITE_BYTES_MAX) {
     throw new Error(`An upload must be at most ${size(WRITE_BYTES_MAX)}, but ${file.name} has ${number(file.size)} bytes.`);
   }
-  if (await confirmDialog(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?`, "Replace")) {
+  if (await confirmDialog(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?`, "Replace")
+    && await mayReplace(known, await file.text())) {
     await write(known, file);
   }
 }

@@ -12,23 +12,17 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in creation order. Only the front of
- * the queue is kept, because whether an entry holds the lock does not depend on later waiters. This class is public
- * only because the server's console uses it; it is not meant for applications.
+ * the queue is kept, because whether an entry holds the lock does not depend on later waiters.
  */
-public final class LockQueueView {
-    /** The child under which Curator's semaphore keeps one znode per granted permit. */
-    public static final String LEASES = "leases";
-
-    /** The child under which Curator's semaphore queues its waiters. */
-    public static final String LOCKS = "locks";
-
+final class LockQueueView {
     /** Matches a name with a sequence number, which becomes negative after 2^31 - 1. */
-    private static final Pattern NUMBERED = Pattern.compile("(.*?)(?:(?<=-)-)?[0-9]{10}");
+    private static final Pattern NUMBERED = Pattern.compile("^(.*?)(?:(?<=-)-)?([0-9]{10})\\z");
 
     /**
      * The name suffixes that identify a shared lock in Fluxkeeper, Curator and Kazoo. The sequence number follows the
@@ -40,17 +34,11 @@ public final class LockQueueView {
     private static final Pattern TWIN = Pattern.compile("^in[0-9a-f]+-twin-");
 
     private static final String PERMIT = "-permit-";
+    private static final String LATCH = "latch-";
+    private static final String LEASE = "lease-";
     private static final Comparator<LockZnode> ORDER = Comparator.comparing(
                     (LockZnode nodeName) -> nodeName.stat.czxid())
             .thenComparing(nodeName -> nodeName.name);
-
-    /**
-     * A holder or a waiter.
-     *
-     * @param since when its znode was created, in milliseconds since 1970
-     * @param name the name that the client gave; empty if it gave none
-     */
-    public record Participant(boolean holds, long since, String name, SessionId owner) {}
 
     /**
      * A lock znode.
@@ -71,7 +59,8 @@ public final class LockQueueView {
         }
 
         Participant place(boolean holds) {
-            return new Participant(holds, stat.ctime(), holderName(data), stat.ephemeralOwner());
+            return new Participant(
+                    holds ? Participant.State.HOLDS : Participant.State.WAITS, stat, holderName(data), "");
         }
     }
 
@@ -80,38 +69,69 @@ public final class LockQueueView {
     /** Reaches further than {@link #first}, because a permit is only granted with the rest of its acquisition. */
     private final TopN<LockZnode> permits;
 
+    private final int max;
     private long size;
 
     /** @param max how many entries to keep */
-    public LockQueueView(int max) {
+    LockQueueView(int max) {
+        this.max = max;
         first = new TopN<>(max, Collections.reverseOrder(ORDER));
         permits = new TopN<>(max + RecipeOperation.Lock.NODES_MAX, Collections.reverseOrder(ORDER));
     }
 
-    /** Adds a child if it is a lock znode, and ignores it otherwise. */
-    public void add(ListedChild child) {
-        Stat stat = child.stat();
-        var named = NUMBERED.matcher(child.name());
-        if (stat != null
-                && !stat.ephemeralOwner().equals(SessionId.NONE)
+    /**
+     * Whether the child is ephemeral and sequential. A group member's name can also end in ten digits, such as a time or a
+     * UUID, so a name of no known recipe must have a number that its parent's counter has reached.
+     */
+    static boolean isLockZnode(ListedChild child, Stat parent) {
+        Matcher named = NUMBERED.matcher(child.name());
+        return Listings.isEphemeral(child)
                 && named.matches()
-                && !TWIN.matcher(child.name()).find()) {
-            size++;
-            LockZnode node = new LockZnode(child.name(), named.group(1), child.data(), stat);
-            first.add(node);
-            if (node.kind.endsWith(PERMIT)) {
-                permits.add(node);
-            }
+                && !isTwin(child.name())
+                && (LockNodeName.of(child.name()) != null
+                        || LockNodeName.isCurators(child.name())
+                        || Long.parseLong(named.group(2)) <= Integer.toUnsignedLong(parent.cversion()));
+    }
+
+    static boolean isTwin(String name) {
+        return TWIN.matcher(name).find();
+    }
+
+    /** Adds a child for which {@link #isLockZnode} holds. */
+    void add(ListedChild child) {
+        String kind = NUMBERED.matcher(child.name()).replaceFirst("$1");
+        LockZnode node = new LockZnode(child.name(), kind, child.data(), Listings.stat(child));
+        size++;
+        first.add(node);
+        if (kind.endsWith(PERMIT)) {
+            permits.add(node);
         }
     }
 
+    /** Returns what the znodes' names say about the recipe. */
+    Recipe.Kind kind() {
+        if (anyEndsWith(PERMIT)) {
+            return Recipe.Kind.SEMAPHORE;
+        }
+        return anyEndsWith(LATCH) ? Recipe.Kind.ELECTION : Recipe.Kind.LOCK;
+    }
+
+    /** Whether these znodes are the leases of a Curator semaphore. */
+    boolean isLeases() {
+        return anyEndsWith(LEASE);
+    }
+
+    private boolean anyEndsWith(String marker) {
+        return first.sorted().stream().anyMatch(node -> node.kind.endsWith(marker));
+    }
+
     /** Returns the total number of lock znodes, including those beyond this view's size limit. */
-    public long size() {
+    long size() {
         return size;
     }
 
     /** Returns the first holders and waiters, in queue order. */
-    public List<Participant> participants() {
+    List<Participant> participants() {
         List<LockZnode> nodeNames = first.sorted();
         List<Participant> participants = new ArrayList<>();
         List<LockZnode> permitNodes = permits.sorted();
@@ -152,7 +172,7 @@ public final class LockQueueView {
      *
      * @param waiterQueue the semaphore's queue of waiters
      */
-    public List<Participant> leases(LockQueueView waiterQueue) {
+    LockReader.Contenders withWaiters(LockQueueView waiterQueue) {
         List<LockZnode> leases = first.sorted();
         List<LockZnode> waiters = waiterQueue.first.sorted();
         SessionId next =
@@ -167,11 +187,13 @@ public final class LockQueueView {
             participants.add(lease.place(!waits));
         }
         waiters.subList(isShown ? 1 : 0, waiters.size()).forEach(nodeName -> participants.add(nodeName.place(false)));
-        return participants;
+        return new LockReader.Contenders(
+                participants.subList(0, Math.min(max, participants.size())),
+                size + waiterQueue.size - (isShown ? 1 : 0));
     }
 
     /** Returns the holder's name on one line; empty if the data is not text. */
-    public static String holderName(byte @Nullable [] data) {
+    static String holderName(byte @Nullable [] data) {
         String text = data == null ? null : Text.of(data);
         return text == null
                 ? ""

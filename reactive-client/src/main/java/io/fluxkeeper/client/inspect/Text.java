@@ -11,7 +11,18 @@ public final class Text {
     /** The prefix printed before Base64-encoded binary data. */
     public static final String BASE64 = "base64:";
 
+    private static final int SHORT_LENGTH_MAX = 300;
+
     private Text() {}
+
+    /** Cuts a text that another client has written, and marks the cut. */
+    static String shortened(String text) {
+        if (text.length() <= SHORT_LENGTH_MAX) {
+            return text;
+        }
+        boolean splitsPair = Character.isHighSurrogate(text.charAt(SHORT_LENGTH_MAX - 1));
+        return text.substring(0, SHORT_LENGTH_MAX - (splitsPair ? 1 : 0)) + "...";
+    }
 
     /** Decodes the data; null if it is not UTF-8 or contains terminal control characters. */
     public static @Nullable String of(byte[] data) {

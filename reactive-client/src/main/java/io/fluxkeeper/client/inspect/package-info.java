@@ -1,4 +1,4 @@
-/** Helpers for displaying znodes and locks, shared by the command line and the console. Not for applications. */
+/** Recognizes recipes from their znodes, and formats data for display. This is shared by the command line and the console. Not for applications. */
 @NullMarked
 package io.fluxkeeper.client.inspect;
 

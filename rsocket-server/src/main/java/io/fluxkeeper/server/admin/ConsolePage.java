@@ -41,6 +41,7 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
             "peer",
             "peers",
             "quotas",
+            "recipes",
             "remove",
             "route",
             "search",

@@ -44,6 +44,24 @@ public record MemberAddresses(AdminQuery adminQuery, PeerId self, PeersByClient 
                 .flatMap(relayed -> Mono.justOrEmpty(part.apply(relayed)));
     }
 
+    /** Lists a member's clients over the link between the peers. Fails if the member does not answer there. */
+    Flux<ServerReply.ConnectedClient> clients(PeerId member) {
+        return clients(member, null)
+                .expand(page -> page.more() && !page.clients().isEmpty()
+                        ? clients(
+                                member,
+                                page.clients().get(page.clients().size() - 1).connection())
+                        : Mono.empty())
+                .concatMapIterable(ServerReply.Clients::clients, 1);
+    }
+
+    private Mono<ServerReply.Clients> clients(PeerId member, @Nullable Long after) {
+        return relay.forward(new ClientRequest.Relay(member, Routes.PEER_CLIENTS.name(), after, null), true, Zxid.ZERO)
+                .ofType(ServerReply.Relayed.class)
+                .flatMap(relayed -> Mono.justOrEmpty(relayed.clients()))
+                .single();
+    }
+
     private static @Nullable String withoutPeerPort(@Nullable String address) {
         return address == null ? null : address.replaceFirst(":\\d+(:\\d+)$", "$1");
     }

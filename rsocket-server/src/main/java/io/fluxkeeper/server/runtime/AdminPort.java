@@ -25,6 +25,7 @@ import io.fluxkeeper.server.admin.MemberAddresses;
 import io.fluxkeeper.server.admin.PeersByClient;
 import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.admin.QuotasPage;
+import io.fluxkeeper.server.admin.RecipesPage;
 import io.fluxkeeper.server.admin.SamplesPage;
 import io.fluxkeeper.server.admin.SettingsPage;
 import io.fluxkeeper.server.admin.StatusPage;
@@ -135,6 +136,7 @@ final class AdminPort {
         pages.put("/disks", new DisksPage(members, all));
         pages.put("/settings", new SettingsPage(adminQuery));
         pages.put("/holders", new HoldersPage(adminQuery));
+        pages.put("/recipes", new RecipesPage(adminQuery, members));
         pages.put("/connections", new ConnectionsPage(adminQuery, front.port()));
         pages.put("/connection", new ConnectionPage(adminQuery, front.port()));
         pages.put("/samples", SamplesPage.start(metrics, loops.onServer(true).next()));

@@ -30,7 +30,7 @@ class ArchitectureTest {
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.DisksPage")
             .and()
-            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.HoldersPage") // reads locks as `holders` does
+            .haveNameNotMatching(".*admin.(HoldersPage|RecipesPage|ReplicaLister)") // read recipes as `holders` does
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.ChangesPage") // watches the tree as a client
             .and()

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.BufferedReader;
@@ -23,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,6 +155,31 @@ class ConsoleRoutesTest {
                 .startsWith("true")
                 .containsOnlyOnce("true");
         assertThat(line.get("more").asInt()).isEqualTo(1_001);
+        client.close().block(SOON);
+    }
+
+    @Test
+    void recipesOfASubtreeAreListedUpToALimit() throws Exception {
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(server.clientAddress().toString())
+                .connect()
+                .block(SOON);
+        for (String lock : List.of("/held/a", "/held/deep/b")) {
+            DistributedLock.of(LockSpec.exclusive(lock).heldBy("ada"))
+                    .acquire(client)
+                    .block(SOON);
+        }
+
+        JsonNode all = done("GET", "/recipes?path=/held", null);
+        assertThat(all.findValuesAsText("path")).containsExactly("/held/a", "/held/deep/b");
+        assertThat(all.at("/items/1/participants/0/address").asText()).startsWith("127.0.0.1:");
+        assertThat(all.get("complete").asBoolean()).isTrue();
+        JsonNode cut = done("GET", "/recipes?path=/held&limit=1", null);
+        assertThat(cut.get("items")).hasSize(1);
+        assertThat(cut.get("complete").asBoolean()).isFalse();
+        assertThat(cut.get("stoppedBy").asText()).isEqualTo("recipes");
+        refused(404, "/free does not exist", "GET", "/recipes?path=/free");
+        refused(400, "limit must be a whole number from 1 to 500", "GET", "/recipes?limit=0");
         client.close().block(SOON);
     }
 

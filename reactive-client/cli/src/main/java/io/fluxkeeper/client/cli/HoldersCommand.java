@@ -1,45 +1,48 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.PeerOperations;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
-import io.fluxkeeper.client.inspect.LockQueueView;
-import io.fluxkeeper.client.inspect.LockQueueView.Participant;
+import io.fluxkeeper.client.inspect.LockReader;
+import io.fluxkeeper.client.inspect.Participant;
+import io.fluxkeeper.client.inspect.Recipe;
+import io.fluxkeeper.client.inspect.RecipeJson;
+import io.fluxkeeper.client.inspect.RecipeSurvey;
+import io.fluxkeeper.client.inspect.SessionLocations;
+import io.fluxkeeper.client.inspect.SessionLocations.Location;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.protocol.ServerReply.ConnectedClient;
+import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "holders",
         sortOptions = false,
         description = {
-            "Lists the holders and waiters of a lock or election, and the connection that each one uses.",
-            "Supports the locks, elections and semaphores of Fluxkeeper and of Curator.",
-            "If the ensemble has users, you must authenticate as an operator.",
+            "Shows who holds a lock, or all locks, elections, groups, services, queues and runs in a subtree.",
+            "If PATH is a lock or election, lists its holders and waiters, and the connection that each one uses."
+                    + " Otherwise searches the subtree for the recipes of Fluxkeeper and of Curator.",
+            "If the ensemble has users, only an operator sees the clients' addresses.",
             ""
         })
 final class HoldersCommand extends ServiceCommand {
     private static final List<String> HEADER =
             List.of("STATE", "SINCE", "NAME", "SESSION", "ADDRESS", "PEER", "IDENTITIES");
+
+    private static final int CHARACTERS_MAX = 32 << 20;
+    private static final int LISTINGS_AT_ONCE = 8;
 
     @Option(
             names = {"-n", "--top"},
@@ -47,57 +50,32 @@ final class HoldersCommand extends ServiceCommand {
             paramLabel = "N",
             defaultValue = "20",
             converter = SurveyCommand.TopConverter.class,
-            description = "Show only the first N holders and waiters. Default: ${DEFAULT-VALUE}")
+            description = "Show only the first N holders, waiters or members of each recipe. Default: ${DEFAULT-VALUE}")
     private int top = 20;
+
+    @Option(
+            names = {"-R", "--recursive"},
+            order = 2,
+            description = "Search the subtree even if PATH itself is a lock.")
+    private boolean recursive;
+
+    @Option(
+            names = "--limit",
+            order = 3,
+            paramLabel = "N",
+            defaultValue = "1000",
+            converter = SurveyCommand.TopConverter.class,
+            description = "Stop the search after N recipes. Default: ${DEFAULT-VALUE}")
+    private int limit = 1_000;
 
     @Parameters(
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "The path of the lock or election.")
+            description = "The path of a lock or election, or the root of a subtree.")
     private ZnodePath path = ZnodePath.ROOT;
-
-    /** The total number of holders and waiters, including those not shown. */
-    private long size;
-
-    /** Whether every member has listed its clients. Otherwise a session that was not found may still be connected. */
-    private boolean askedAll;
-
-    /** The peer and the connection that a session is using. */
-    private record Found(String peer, ConnectedClient client) {}
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        List<Participant> all = read(service);
-        List<Participant> shown = all.subList(0, Math.min(top, all.size()));
-        Set<SessionId> owners = new HashSet<>();
-        shown.forEach(participant -> owners.add(participant.owner()));
-        Function<PeerOperations, Mono<List<ConnectedClient>>> ofOwners = peer -> peer.clients()
-                .filter(connected -> connected.sessions().stream().anyMatch(owners::contains))
-                .collectList();
-        List<PeerResponse<List<ConnectedClient>>> peers = owners.isEmpty()
-                ? List.of()
-                : service.queryEach(client -> ofOwners.apply(client.admin().peer()));
-        Map<SessionId, Found> where = new HashMap<>();
-        long answered = locate(peers, where);
-        if (answered > 0 && !where.keySet().containsAll(owners)) {
-            List<PeerResponse<List<ConnectedClient>>> members = MemberQueries.askAll(service, ofOwners);
-            askedAll = Math.max(answered, locate(members, where)) >= members.size();
-        }
-        print(shown, Math.max(size, all.size()) - shown.size(), where);
-        return PeerFailures.report(peers, environment().console());
-    }
-
-    /** Records where each session is connected, and returns how many peers have answered. */
-    private static long locate(List<PeerResponse<List<ConnectedClient>>> peers, Map<SessionId, Found> where) {
-        for (PeerResponse<List<ConnectedClient>> peer : peers) {
-            for (ConnectedClient client : peer.value() == null ? List.<ConnectedClient>of() : peer.value()) {
-                client.sessions().forEach(session -> where.putIfAbsent(session, new Found(peer.address(), client)));
-            }
-        }
-        return peers.stream().filter(peer -> peer.value() != null).count();
-    }
-
-    private List<Participant> read(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
         ServerReply.Existence found = service.await(client.raw().existence(path.value(), Freshness.linearizable()));
         Stat stat = found.stat();
@@ -105,61 +83,66 @@ final class HoldersCommand extends ServiceCommand {
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, path.value(), path + " does not exist"));
         }
-        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // a single-znode election: the owner leads
+        if (!recursive && !stat.ephemeralOwner().equals(SessionId.NONE)) {
             byte[] data = service.await(client.raw().get(path.value())).data();
-            return List.of(new Participant(true, stat.ctime(), LockQueueView.holderName(data), stat.ephemeralOwner()));
+            return showLock(service, LockReader.ofEphemeral(stat, data));
         }
-        LockQueueView queue = readQueue(service, client, path);
-        LockQueueView leases = queue.size() > 0 ? queue : readQueue(service, client, path.child(LockQueueView.LEASES));
-        size = queue.size();
-        return queue.size() > 0
-                ? queue.participants()
-                : leases.leases(readQueue(service, client, path.child(LockQueueView.LOCKS)));
+        ClientLister lister = new ClientLister(client);
+        try {
+            LockReader.Contenders lock = recursive ? null : service.awaitEnd(new LockReader(lister, top).read(path));
+            if (lock != null && lock.size() > 0) {
+                return showLock(service, lock);
+            }
+            RecipeSurvey.Limits limits =
+                    new RecipeSurvey.Limits(limit, top, CHARACTERS_MAX, service.timeout(), LISTINGS_AT_ONCE);
+            RecipeSurvey survey =
+                    new RecipeSurvey(lister, limits, znode -> ReservedZnodes.contain(client.root(), znode));
+            return showSubtree(service, service.awaitEnd(survey.run(path)));
+        } catch (NoNodeException released) {
+            if (recursive) {
+                throw released;
+            }
+            // A lock's path is deleted together with its last contender, so the lock has just become free.
+            return showLock(service, new LockReader.Contenders(List.of(), 0));
+        }
     }
 
-    private LockQueueView readQueue(BlockingClient service, FluxkeeperClient client, ZnodePath parent)
-            throws InterruptedException {
-        LockQueueView queue = new LockQueueView(top);
-        service.awaitEnd(client.raw()
-                .list(ChildrenSpec.of(parent.value()), true)
-                .doOnNext(queue::add)
-                .onErrorComplete(NoNodeException.class)
-                .then(Mono.just(queue)));
-        return queue;
-    }
-
-    private void print(List<Participant> participants, long more, Map<SessionId, Found> where) {
+    private int showLock(BlockingClient service, LockReader.Contenders lock) throws InterruptedException {
+        SessionLookup lookup = SessionLookup.of(
+                service, lock.first().stream().map(Participant::owner).collect(Collectors.toSet()));
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        for (Participant participant : participants) {
-            Found found = where.get(participant.owner());
+        for (Participant participant : lock.first()) {
             if (environment().json()) {
-                print(() -> "", () -> json(participant, found));
+                print(() -> "", () -> json(participant, lookup.locations()));
             } else {
-                rows.add(row(participant, found));
+                rows.add(row(participant, lookup.locations()));
             }
         }
+        Console console = environment().console();
         if (!environment().json()) {
-            OutputFormat.table(rows).forEach(environment().console().out()::println);
+            OutputFormat.table(rows).forEach(console.out()::println);
         }
+        long more = lock.size() - lock.first().size();
         if (more > 0) {
-            environment().console().printError(more + " more holders or waiters are not shown; raise -n to see them");
+            console.printError(more + " more holders or waiters are not shown; raise -n to see them");
         }
+        return PeerFailures.report(lookup.peers(), console);
     }
 
-    private List<String> row(Participant participant, @Nullable Found found) {
+    private static List<String> row(Participant participant, SessionLocations locations) {
+        Location found = locations.found().get(participant.owner());
         return List.of(
-                participant.holds() ? "holds" : "waits",
+                participant.state().label(),
                 Instant.ofEpochMilli(participant.since()).toString(),
                 participant.name().isEmpty() ? "-" : participant.name(),
                 participant.owner().toString(),
-                found == null
-                        ? (askedAll ? "not connected" : "unknown")
-                        : String.valueOf(found.client().address()),
+                locations.address(participant.owner()),
                 found == null ? "-" : found.peer(),
                 found == null ? "-" : ClientsCommand.identitiesCell(found.client()));
     }
 
-    private static JsonLine json(Participant participant, @Nullable Found found) {
+    private static JsonLine json(Participant participant, SessionLocations locations) {
+        Location found = locations.found().get(participant.owner());
         return new JsonLine()
                 .put("holds", participant.holds())
                 .put("since", participant.since())
@@ -168,5 +151,49 @@ final class HoldersCommand extends ServiceCommand {
                 .put("address", found == null ? null : found.client().address())
                 .put("peer", found == null ? null : found.peer())
                 .put("identities", found == null ? List.of() : ClientsCommand.identities(found.client()));
+    }
+
+    /** The addresses are an extra here, so a reader who may not list clients still succeeds. */
+    private int showSubtree(BlockingClient service, RecipeSurvey.Report report) throws InterruptedException {
+        SessionLookup lookup = SessionLookup.of(service, report.sessions());
+        Console console = environment().console();
+        if (environment().json()) {
+            Json<Object> json = Json.of(Object.class);
+            for (Recipe recipe : report.recipes()) {
+                byte[] line = json.write(RecipeJson.of(recipe, lookup.locations()));
+                console.out().printlnVerbatim(new String(line, StandardCharsets.UTF_8));
+            }
+        } else if (report.recipes().isEmpty() && !recursive) {
+            // The path may be a free lock, for which scripts expect an empty table.
+            OutputFormat.table(List.of(HEADER)).forEach(console.out()::println);
+        } else {
+            RecipeText text = new RecipeText(lookup.locations());
+            report.recipes().forEach(recipe -> text.lines(recipe).forEach(console.out()::println));
+        }
+        for (PeerResponse<?> peer : lookup.peers()) {
+            if (peer.failure() != null) {
+                console.printError("the addresses of the clients of " + peer.address() + " are unknown: "
+                        + PeerFailures.describe(peer.failure()));
+            }
+        }
+        if (report.unreadable() > 0) {
+            console.printError("skipped " + (report.unreadable() == 1 ? "1 znode" : report.unreadable() + " znodes")
+                    + " that you may not read, and everything below");
+        }
+        if (report.cut() == null) {
+            return Cli.OK;
+        }
+        console.printError("the list is incomplete: " + describe(report.cut(), service.timeout()));
+        return Cli.REFUSED;
+    }
+
+    private String describe(RecipeSurvey.Cut cut, Duration timeout) {
+        return switch (cut) {
+            case RECIPES -> "the search stopped at --limit " + limit + "; raise it, or name a smaller subtree";
+            case MEMORY -> "the search reached its memory limit; lower -n, or name a smaller subtree";
+            case TIME ->
+                "the search stopped after " + Arguments.TimeConverter.text(timeout)
+                        + "; raise --timeout, or name a smaller subtree";
+        };
     }
 }

@@ -26,6 +26,8 @@ class CliArchitectureTest {
 
     @ArchTest
     static final ArchRule nothingReadsTheWallClock = noClasses()
+            .that()
+            .doNotHaveSimpleName("RecipeText") // prints the ages of znodes, on which no decision depends
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()

@@ -13,7 +13,11 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.browser.Browser;
 import io.fluxkeeper.core.znode.Acl;
@@ -50,6 +54,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
 
 /** Drives the console in headless Chromium as an operator would. Screenshots go to {@code target/console}. */
 @Timeout(180)
@@ -756,6 +762,93 @@ class ConsoleIT {
         browser.awaitText("#acl-save:disabled", "Save");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(command("getacl", "/forged")).contains("\"sasl:x\\nworld:anyone\":rw"));
+    }
+
+    @Test
+    void brokenJsonReplacesValidJsonOnlyAfterAWarning() throws Exception {
+        set("/limits", "{\"rate\":1}");
+        choose("/limits");
+        awaitTyped("{\"rate\":1}");
+        browser.type("#value", "{\"rate\":2,}");
+        browser.click("#save");
+        browser.awaitText("#question-text", "the new value is not valid JSON");
+        browser.awaitText("#shown", "position 10");
+        browser.click("#cancel");
+
+        browser.upload("#file", Files.writeString(directory.resolve("limits.json"), "{rate:3}"));
+        confirm("Replace the value");
+        browser.awaitText("#question-text", "the new value is not valid JSON");
+        browser.click("#cancel");
+        assertThat(value("/limits")).isEqualTo("{\"rate\":1}");
+        assertThat(typed()).isEqualTo("{\"rate\":2,}");
+
+        browser.click("#save");
+        confirm("Save it anyway?");
+        browser.awaitText("#version", "version 2");
+        assertThat(value("/limits")).isEqualTo("{\"rate\":2,}");
+
+        browser.type("#value", "still no JSON");
+        browser.click("#save");
+        browser.awaitText("#version", "version 3");
+    }
+
+    @Test
+    void recipesOfASubtreeAreListedWithTheirHostsAtAnyPeer() throws Exception {
+        FluxkeeperClient elsewhere = FluxkeeperClient.builder()
+                .addresses(ensemble.peer(ensemble.peers().stream()
+                                .filter(peer -> !peer.equals(shown))
+                                .findFirst()
+                                .orElseThrow())
+                        .orElseThrow()
+                        .clientAddress()
+                        .toString())
+                .givenAddressesOnly()
+                .connect()
+                .block(SOON);
+        Lease lease = DistributedLock.of(LockSpec.exclusive("/shop/locks/stock").heldBy("<b>ada</b>\u202e"))
+                .acquire(elsewhere)
+                .block(SOON);
+        SharedQueue.of("/shop/outbox", String.class).put(elsewhere, "mail").block(SOON);
+        Tasks<String, Integer> run =
+                Tasks.of("/shop/prices", String.class, Integer.class).attempts(1);
+        run.submit(elsewhere, List.of("1", "<img src=x>", "3", "hangs")).block(SOON);
+        Disposable.Composite work = Disposables.composite(
+                DistributedLock.of(LockSpec.exclusive("/shop/locks/stock").heldBy("bob"))
+                        .using(client, fence -> Mono.never())
+                        .subscribe(),
+                run.work(
+                                elsewhere,
+                                Worker.named("host-7"),
+                                task -> task.input().equals("hangs")
+                                        ? Mono.never()
+                                        : Mono.fromCallable(() -> Integer.valueOf(task.input())))
+                        .subscribe());
+        try {
+            view("recipes");
+            browser.type("#subtree", "/shop/" + ENTER);
+            browser.awaitText("#recipe-count", "3 recipes in /shop, 2 with problems");
+            browser.awaitText("[data-kind=lock]", "1 holder, 1 waiter");
+            browser.awaitText("[data-kind=lock] tr:nth-child(2)", "<b>ada</b>\\u202e\t127.0.0.1:");
+            browser.awaitText("[data-kind=queue]", "no consumer is registered");
+            browser.awaitText("[data-kind=run]", "4 tasks, 2 done, 1 failed, 1 running, 1 worker");
+            browser.awaitText("[data-kind=run] .notice", "<img src=x>");
+            assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
+                            .asInt())
+                    .isZero();
+            assertThatItFits("recipes", 1200);
+            browser.resize(390, 800);
+            assertThatItFits("phone-recipes", 390);
+
+            lease.release().block(SOON);
+            browser.awaitText("[data-kind=lock]", "1 holder, 0 waiters");
+            browser.type("#subtree", "/nowhere" + ENTER);
+            browser.awaitText("#poll-error", "/nowhere does not exist");
+            assertThat(browser.text("#recipe-list")).isEmpty();
+        } finally {
+            browser.resize(1200, 800);
+            work.dispose();
+            elsewhere.close().block(SOON);
+        }
     }
 
     @Test

@@ -36,6 +36,7 @@ final class AdminFloods {
         rows.add(row("/commands/", true, "GET cons"));
         rows.add(row("/backup", true, "GET ").times(3));
         rows.add(row("/holders", true, "GET ?path=" + WIDE));
+        rows.add(row("/recipes", true, "GET ?path=/"));
         rows.add(row("/znodes", true, "GET ?path=" + WIDE));
         rows.add(row("/znode", true, "GET ?path=" + BIG).on(90));
         rows.add(row("/history", true, "GET ?limit=1&path=" + BIG).on(90));
@@ -50,7 +51,7 @@ final class AdminFloods {
         for (String page : List.of("/status", "/backup", "/changes")) {
             rows.add(row(page, false, FloodOverHttp.ANONYMOUS + "GET "));
         }
-        for (String page : List.of("/holders", "/znodes", "/znode", "/history", "/find", "/commands/")) {
+        for (String page : List.of("/holders", "/recipes", "/znodes", "/znode", "/history", "/find", "/commands/")) {
             rows.add(row(page, false, "GET ?unknown=" + LONG_PATH));
         }
         return rows;

@@ -68,6 +68,7 @@ class UntrustedTextTest {
             strings = {
                 "clients",
                 "holders /lock",
+                "holders /",
                 "getacl /acl",
                 "ls /names",
                 "ls -l /names",
