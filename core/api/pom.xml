@@ -17,7 +17,7 @@
     <module.name>io.fluxkeeper.api</module.name>
     <!-- "-pl core -am -Dtest=NAME" also builds this module, which must not fail for lack of that test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <javadoc.api>**/PeerId.java,**/SessionId.java,**/Zxid.java,**/ChangePosition.java,**/ClientRequest.java,**/Condition.java,**/ErrorCode.java,**/EventType.java,**/HistoryEntry.java,**/ListedChild.java,**/Operation.java,**/OperationResult.java,**/Previous.java,**/ReadOperation.java,**/ReadResult.java,**/ReadStamp.java,**/RecipeOperation.java,**/LockKind.java,**/ClaimId.java,**/ServerReply.java,**/WatchScope.java,**/WriteStamp.java,**/Acl.java,**/CreateMode.java,**/CreateOption.java,**/Identity.java,**/QuotaLimits.java,**/QuotaUse.java,**/Stat.java,**/WithData.java,**/ZnodeData.java,**/ZnodePath.java,**/MemberList.java</javadoc.api>
+    <javadoc.api>**/PeerId.java,**/SessionId.java,**/Zxid.java,**/ChangePosition.java,**/ClientRequest.java,**/Condition.java,**/ErrorCode.java,**/EventType.java,**/HistoryEntry.java,**/ListedChild.java,**/Operation.java,**/OperationResult.java,**/Previous.java,**/ReadOperation.java,**/ReadResult.java,**/ReadStamp.java,**/RecipeOperation.java,**/LockKind.java,**/LoadCounts.java,**/LoadMeasure.java,**/ClientLoad.java,**/PathLoad.java,**/ClaimId.java,**/ServerReply.java,**/WatchScope.java,**/WriteStamp.java,**/Acl.java,**/CreateMode.java,**/CreateOption.java,**/Identity.java,**/QuotaLimits.java,**/QuotaUse.java,**/Stat.java,**/WithData.java,**/ZnodeData.java,**/ZnodePath.java,**/MemberList.java</javadoc.api>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 

@@ -38,6 +38,7 @@ open module io.fluxkeeper.server {
     exports io.fluxkeeper.server.client;
     exports io.fluxkeeper.server.config;
     exports io.fluxkeeper.server.front;
+    exports io.fluxkeeper.server.load;
     exports io.fluxkeeper.server.loop;
     exports io.fluxkeeper.server.migration;
     exports io.fluxkeeper.server.migration.zoocfg;

@@ -3,8 +3,10 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Administrative operations on one peer. That is the connected peer, or a member to which it relays the requests.
- * Once the ensemble has users, only operators may call {@link #clients} and {@link #handOver}.
+ * Once the ensemble has users, only operators may call {@link #clients}, {@link #load} and {@link #handOver}.
  */
 public final class PeerOperations {
     private final ClientSession session;
@@ -45,6 +47,23 @@ public final class PeerOperations {
     }
 
     /**
+     * Returns the clients and paths that have recently caused the most load on this peer. The paths are absolute, even
+     * if this client has a chroot.
+     *
+     * @param window how far to look back: 1 to 60 seconds, rounded down to whole seconds
+     */
+    public Mono<ServerReply.Load> load(Duration window) {
+        long seconds = window.toSeconds();
+        if (seconds < 1 || seconds > ClientRequest.MeasureLoad.SECONDS_MAX) {
+            return Mono.error(new BadRequestException(
+                    ErrorCode.BAD_ARGUMENTS,
+                    "the window must be 1 to " + ClientRequest.MeasureLoad.SECONDS_MAX + " seconds, not " + seconds,
+                    null));
+        }
+        return send(Routes.PEER_LOAD, new ClientRequest.MeasureLoad((int) seconds), ServerReply.Relayed::load);
+    }
+
+    /**
      * Transfers leadership to another peer, as a leader does when it shuts down. No write is lost, and writes wait
      * until the new leader is established. Completes when this peer is no longer the leader. Fails with
      * {@link BadRequestException} if this peer is not the leader or the target is not ready.
@@ -72,7 +91,8 @@ public final class PeerOperations {
                 member,
                 route.name(),
                 request instanceof ClientRequest.ListClients page ? page.after() : null,
-                request instanceof ClientRequest.HandOver transfer ? transfer.to() : null);
+                request instanceof ClientRequest.HandOver transfer ? transfer.to() : null,
+                request instanceof ClientRequest.MeasureLoad load ? load.seconds() : null);
         return session.read(Routes.PEER_RELAY, stamp -> relay).map(relayed -> {
             if (relayed.failure() != null) {
                 throw new NotReachableException(relayed.failure(), null);

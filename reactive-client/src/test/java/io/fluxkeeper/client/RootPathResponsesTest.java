@@ -45,6 +45,7 @@ class RootPathResponsesTest {
             ServerReply.SettingsChanged.class,
             ServerReply.Clients.class,
             ServerReply.Measured.class,
+            ServerReply.Load.class, // describes all clients of a peer, so its paths stay absolute
             ServerReply.HandedOver.class,
             ServerReply.Relayed.class,
             OperationResult.DataSet.class,

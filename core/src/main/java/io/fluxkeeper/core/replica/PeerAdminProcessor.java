@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.LoadCounts;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerAdminProcessor {
     private final ReplicaContext context;
     private final Attachments attachments;
+    private final LoadPathPolicy loadPaths;
 
     /** The requests that wait for the leader transfer to finish. */
     private final List<ReplyHandle> awaitingTransfer = new ArrayList<>();
@@ -30,7 +32,8 @@ final class PeerAdminProcessor {
     private @Nullable Watches watches;
     private LongToIntFunction fifoWatches = connection -> 0;
 
-    PeerAdminProcessor(ReplicaContext context, Attachments attachments) {
+    PeerAdminProcessor(ReplicaContext context, Attachments attachments, LoadPathPolicy loadPaths) {
+        this.loadPaths = loadPaths;
         this.context = context;
         this.attachments = attachments;
     }
@@ -50,12 +53,24 @@ final class PeerAdminProcessor {
             ServerReply refused = context.readOnly.begin(from.connection());
             context.output.reply(
                     from.handle(), refused == null ? new ServerReply.Synced(context.state.applied()) : refused);
+        } else if (request instanceof ClientRequest.MeasureLoad) {
+            context.output.reply(from.handle(), emptyLoad(from));
+        } else if (request instanceof ClientRequest.Relay relay
+                && relay.relayed() instanceof ClientRequest.MeasureLoad) {
+            context.output.reply(from.handle(), ServerReply.Relayed.of(context.state.applied(), emptyLoad(from)));
         } else if (request instanceof ClientRequest.Relay) {
             // This reply tells the host that the request is authorized. The host fetches the other member's answer.
             context.output.reply(from.handle(), ServerReply.Relayed.empty(context.state.applied(), null));
         } else {
             context.output.reply(from.handle(), new ServerReply.Measured(context.state.applied(), self(), 0, 0, 0, -1));
         }
+    }
+
+    /** The host measures the load. This reply tells it whether the client may see the paths. */
+    private ServerReply.Load emptyLoad(Requested from) {
+        String pathsHidden = loadPaths.whyHidden(from.identities());
+        return new ServerReply.Load(
+                context.state.applied(), self(), 0, false, LoadCounts.ZERO, List.of(), List.of(), pathsHidden);
     }
 
     private PeerId self() {

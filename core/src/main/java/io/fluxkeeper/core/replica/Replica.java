@@ -155,7 +155,8 @@ public final class Replica {
         reads = new ReadProcessor(context, responseBudget, changeLogReads);
         sessions = new SessionProcessor(context, attachments, sequencer, reads);
         members = new MembershipProcessor(context, effect -> effects.add(effect));
-        peer = new PeerAdminProcessor(context, attachments);
+        LoadPathPolicy loadPaths = new LoadPathPolicy(context);
+        peer = new PeerAdminProcessor(context, attachments, loadPaths);
         dispatcher = new RequestDispatcher(
                 context, attachments, writes, reads, sessions, this::status, versions, members, peer);
         fifo = new FifoProcessor(
@@ -207,6 +208,7 @@ public final class Replica {
                 responseBudget,
                 context.quotas,
                 context.readOnly,
+                loadPaths,
                 members,
                 new ContainerReaper(context, sequencer),
                 new TtlReaper(context, sequencer),

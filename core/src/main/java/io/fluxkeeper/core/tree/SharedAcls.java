@@ -48,6 +48,7 @@ final class SharedAcls {
 
     private final ArrayDeque<Integer> freeIds = new ArrayDeque<>();
     private long heapBytes;
+    private long releases;
 
     long heapBytes() {
         return heapBytes;
@@ -83,7 +84,12 @@ final class SharedAcls {
         return shared.id;
     }
 
+    long releases() {
+        return releases;
+    }
+
     void release(int id) {
+        releases += id == OPEN ? 0 : 1;
         if (id != OPEN && --shared(id).references == 0) {
             Shared unused = shared(id);
             byEncoding.remove(unused.encoded);

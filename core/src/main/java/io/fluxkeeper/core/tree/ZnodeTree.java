@@ -194,6 +194,11 @@ public final class ZnodeTree {
         return restricted;
     }
 
+    /** How often an ACL has been replaced, or deleted with its znode, in this instance. This is not replicated state. */
+    public long aclRemovals() {
+        return znodes.acls().releases();
+    }
+
     /** Returns a live view of the quotas and their usage. */
     public Quotas quotas() {
         return quotas;

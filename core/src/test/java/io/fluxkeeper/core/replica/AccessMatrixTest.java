@@ -62,6 +62,7 @@ class AccessMatrixTest {
             ClientRequest.ChangeSettings.class,
             ClientRequest.ListClients.class,
             ClientRequest.MeasurePeer.class,
+            ClientRequest.MeasureLoad.class,
             ClientRequest.BeginReadOnly.class,
             ClientRequest.HandOver.class,
             ClientRequest.Relay.class,

@@ -93,7 +93,7 @@ final class ClientConnection implements RSocket, FrontConnection {
             requests.handle(
                     reader, route, FrameGate.requestBytes(payload), payload.sliceData(), start, trace, reply, 0);
         } catch (MalformedRequestException malformed) {
-            reply.answered(0, connection.listener.refuse(null, malformed, start));
+            reply.answered(0, connection.refuse(null, malformed, FrameGate.requestBytes(payload), start));
         } finally {
             payload.release();
         }
@@ -123,7 +123,8 @@ final class ClientConnection implements RSocket, FrontConnection {
             return new DedicatedStreamResponder(
                     connection, streams, route, streams.read(reader, route, 0, payload.sliceData(), start), start);
         } catch (MalformedRequestException malformed) {
-            return Flux.error(RequestRejectedException.of(connection.listener.refuse(route, malformed, start)));
+            return Flux.error(RequestRejectedException.of(
+                    connection.refuse(route, malformed, FrameGate.requestBytes(payload), start)));
         } finally {
             payload.release();
         }

@@ -69,6 +69,9 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
 
     private static void closeBeforeSetup(Channel channel, ClientServices services) {
         services.metrics().closedBeforeSetup();
+        if (channel.remoteAddress() instanceof InetSocketAddress remote) {
+            services.front().load().refused("fluxkeeper", remote);
+        }
         ChannelFuture unused = channel.close();
     }
 
@@ -115,6 +118,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         if (problem != null || format == null) {
             ticket.leave();
             services.metrics().rejectedSetup();
+            services.front().load().refused("fluxkeeper", (InetSocketAddress) channel.remoteAddress());
             LOG.debug("rejected the RSocket SETUP of the client at {}: {}", channel.remoteAddress(), problem);
             return Mono.error(new RejectedSetupException(String.valueOf(problem)));
         }

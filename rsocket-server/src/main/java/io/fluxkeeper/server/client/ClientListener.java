@@ -74,7 +74,7 @@ public final class ClientListener {
             LoopResources loops,
             PeerRelay.Members members) {
         ClientPortMetrics metrics = new ClientPortMetrics(meters, front, watchBudget);
-        HostReplyEnricher enricher = new HostReplyEnricher(front.port(), metrics);
+        HostReplyEnricher enricher = new HostReplyEnricher(front.port(), metrics, front.load());
         this.services = new ClientServices(
                 front, watchBudget, new LoopEncoders(), metrics, enricher, new PeerRelay(front, enricher, members));
         this.loops = loops;

@@ -13,6 +13,7 @@ import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
+import io.fluxkeeper.server.load.LoadRequest;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
@@ -100,7 +101,7 @@ final class ClientRequestProcessor {
         } catch (MalformedRequestException malformed) {
             PendingRequest.Invalid numbered = reader.asInvalidWrite(route, data.readerIndex(begin), malformed);
             if (numbered == null) {
-                ServerReply.Refused unread = listener.refuse(route, malformed, startNanos);
+                ServerReply.Refused unread = connection.refuse(route, malformed, size, startNanos);
                 if (audit != null) {
                     audit.malformed(route, unread);
                 }
@@ -138,6 +139,7 @@ final class ClientRequestProcessor {
         ServerReply.Refused throttled = audit == null ? null : audit.throttle(route);
         if (throttled != null) {
             listener.metrics().answered(route, throttled, startNanos);
+            connection.load.record(LoadRequest.UNDECODED, 0, true, startNanos);
             sink.answered(number, throttled);
         }
         return throttled == null;
@@ -285,6 +287,7 @@ final class ClientRequestProcessor {
     /** Records a finished request in metrics, logs and traces. The caller sends the response. */
     void recordOutcome(PendingRequest pending, ServerReply answer) {
         long took = listener.metrics().answered(pending.route, answer, pending.startNanos);
+        connection.load.answered(pending, pending.bytes, answer, pending.startNanos + took);
         if (slow.isSlow(took)) {
             logSlow(pending, took);
         }

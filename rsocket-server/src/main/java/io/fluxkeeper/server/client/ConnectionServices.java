@@ -2,6 +2,7 @@ package io.fluxkeeper.server.client;
 
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -11,6 +12,8 @@ import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
 import io.fluxkeeper.server.front.ReplicaInputQueue;
+import io.fluxkeeper.server.load.LoadRecorder;
+import io.fluxkeeper.server.load.LoadRequest;
 import io.fluxkeeper.server.tls.PortTls;
 import io.netty.channel.Channel;
 import io.rsocket.Payload;
@@ -41,6 +44,7 @@ final class ConnectionServices {
     final @Nullable AuditTrail trail;
 
     final ClientServices listener;
+    final LoadRecorder load;
     final Channel channel;
     final UnsentBytes unsent;
     final Admission.Ticket ticket;
@@ -73,6 +77,9 @@ final class ConnectionServices {
                 .requestObservers()
                 .audit()
                 .trail("fluxkeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
+        this.load = listener.front()
+                .load()
+                .connected("fluxkeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
         this.unsent = unsent;
         this.outbox = listener.port().outboxOf(channel.eventLoop());
         this.sentItems = new SentItemsReporter(
@@ -97,6 +104,20 @@ final class ConnectionServices {
                 + new TreeSet<>(listener.front().access().required()) + ", or as an operator (--token-file)";
         channel.eventLoop().execute(() -> close(why));
         return RequestRejectedException.reply(ErrorCode.NO_AUTH, why);
+    }
+
+    /**
+     * Counts a malformed request.
+     *
+     * @param route null if the request names no valid route
+     * @return the error for the client
+     */
+    ServerReply.Refused refuse(
+            RouteTable.@Nullable RouteEntry route, MalformedRequestException malformed, int bytes, long startNanos) {
+        listener.metrics()
+                .request(route == null ? -1 : route.index(), malformed.code(), System.nanoTime() - startNanos);
+        load.record(LoadRequest.UNDECODED, bytes, true, startNanos);
+        return RequestRejectedException.reply(malformed.code(), malformed.getMessage());
     }
 
     /** Sends an input to the replica. Returns false if the mailbox is full or the connection is closing. */
@@ -182,6 +203,7 @@ final class ConnectionServices {
      */
     void closed(Runnable dropped) {
         closing = true;
+        load.closed();
         lane.close(number, dropped);
     }
 

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ServerReply.ConnectedClient;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.FrontPort;
+import io.fluxkeeper.server.load.LoadMonitor;
 import io.fluxkeeper.server.loop.RecentTimes;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * Completes the replica's responses about this peer. Adds the data that the replica does not have, such as open
@@ -33,9 +35,11 @@ final class HostReplyEnricher {
 
     private final FrontPort port;
     private final ClientPortMetrics metrics;
+    private final LoadMonitor load;
     private volatile @Nullable InetSocketAddress bound;
 
-    HostReplyEnricher(FrontPort port, ClientPortMetrics metrics) {
+    HostReplyEnricher(FrontPort port, ClientPortMetrics metrics, LoadMonitor load) {
+        this.load = load;
         this.port = port;
         this.metrics = metrics;
     }
@@ -67,6 +71,12 @@ final class HostReplyEnricher {
             return withBoundAddress(members);
         }
         return answer instanceof ServerReply.Status status ? withConnections(status) : answer;
+    }
+
+    /** Emits the load report that the replica has authorized with {@code empty}, or a rejection. */
+    Mono<ServerReply> measureLoad(ServerReply.Load empty, ClientRequest.MeasureLoad request) {
+        return load.report(empty.zxid(), empty.peer(), request.seconds())
+                .map(reply -> reply instanceof ServerReply.Load full ? full.hidingPaths(empty.pathsHidden()) : reply);
     }
 
     /** A sole peer's configured entry is a placeholder, so this method lists the address at which it really listens. */

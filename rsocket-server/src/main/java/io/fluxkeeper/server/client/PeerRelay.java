@@ -67,6 +67,20 @@ public final class PeerRelay {
                 open -> inFlight.decrementAndGet());
     }
 
+    /**
+     * Relays a client's request. Either peer may hide the paths of a load report, because the other one may not have
+     * applied a new ACL yet.
+     *
+     * @param local the reply with which this peer's replica has authorized the request
+     */
+    Mono<ServerReply> forward(ClientRequest.Relay request, boolean operator, ServerReply.Relayed local) {
+        String pathsHidden = local.load() == null ? null : local.load().pathsHidden();
+        return forward(request, operator, local.zxid())
+                .map(reply -> reply instanceof ServerReply.Relayed relayed && relayed.load() != null
+                        ? ServerReply.Relayed.of(relayed.zxid(), relayed.load().hidingPaths(pathsHidden))
+                        : reply);
+    }
+
     private Mono<ServerReply> exchange(ClientRequest.Relay request, boolean operator, Zxid applied) {
         Duration timeout = request.relayed() instanceof ClientRequest.HandOver ? HAND_OVER_TIMEOUT : QUERY_TIMEOUT;
         return members.send(request.peer(), encode(operator, request))
@@ -75,8 +89,13 @@ public final class PeerRelay {
                         timeout,
                         Mono.fromSupplier(
                                 () -> unanswered(request, applied, "it was silent for " + timeout.toSeconds() + " s")))
-                .onErrorResume(
-                        failure -> Mono.just(unanswered(request, applied, String.valueOf(failure.getMessage()))));
+                .onErrorResume(failure -> Mono.just(unanswered(request, applied, describe(failure))));
+    }
+
+    /** This peer has validated the request, so a member that objects to its route does not know that route yet. */
+    private static String describe(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        return message.contains("field 'route'") ? "its version does not support the request" : message;
     }
 
     private static ServerReply unanswered(ClientRequest.Relay request, Zxid applied, String why) {
@@ -99,6 +118,7 @@ public final class PeerRelay {
                 reply instanceof ServerReply.Status status ? status : null,
                 reply instanceof ServerReply.Measured measured ? measured : null,
                 reply instanceof ServerReply.Clients clients ? clients : null,
+                reply instanceof ServerReply.Load load ? load : null,
                 null);
     }
 
@@ -116,7 +136,10 @@ public final class PeerRelay {
                                 new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, identities))
                 .switchIfEmpty(Mono.fromSupplier(RequestRejectedException::mailboxFull))
                 .publishOn(Schedulers.parallel())
-                .map(reply -> enricher.complete(reply, request));
+                .flatMap(reply ->
+                        reply instanceof ServerReply.Load empty && request instanceof ClientRequest.MeasureLoad window
+                                ? enricher.measureLoad(empty, window)
+                                : Mono.just(enricher.complete(reply, request)));
     }
 
     private static byte[] encode(boolean flag, Object message) {

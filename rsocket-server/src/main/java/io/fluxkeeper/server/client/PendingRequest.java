@@ -7,17 +7,20 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.watch.WatchedEvent.Kind;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.load.LoadRequest;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * A request in flight. This object has two roles. The replica delivers its reply to it as a {@link ReplyHandle}, and
  * the event loop then runs it as a task to send the response. Confined to the connection's event loop, except for
  * {@link #deliver}.
  */
-final class PendingRequest implements ReplyHandle, Runnable {
+final class PendingRequest implements ReplyHandle, Runnable, LoadRequest {
     final RouteTable.RouteEntry route;
 
     /** The decoded request; null if the request is a malformed write (see {@link #invalid}). */
@@ -126,7 +129,8 @@ final class PendingRequest implements ReplyHandle, Runnable {
     }
 
     /** Whether the request waits for a quorum to persist it. */
-    boolean isWrite() {
+    @Override
+    public boolean isWrite() {
         return invalid != null
                 || request instanceof ClientRequest.WriteRequest
                 || request instanceof ClientRequest.OpenSession;
@@ -139,6 +143,21 @@ final class PendingRequest implements ReplyHandle, Runnable {
         }
         ZnodePath subject = request instanceof ClientRequest.ReadRequest read ? read.subject() : null;
         return subject == null ? "" : subject.value();
+    }
+
+    @Override
+    public Kind loadKind() {
+        return isWrite() ? Kind.WRITE : request instanceof ClientRequest.ReadRequest ? Kind.READ : Kind.OTHER;
+    }
+
+    @Override
+    public String loadPath() {
+        if (request instanceof ClientRequest.MultiRead multi) {
+            return multi.reads().get(0).path().value();
+        }
+        return request instanceof ClientRequest.When when
+                ? when.when().get(0).path().value()
+                : path();
     }
 
     /** Returns the session and cxid of a malformed write, or null for any other request. */
@@ -173,15 +192,20 @@ final class PendingRequest implements ReplyHandle, Runnable {
         }
         reply = null; // ignore a duplicate run
         ConnectionServices connection = processor.connection;
-        if (request instanceof ClientRequest.Relay relay && answer instanceof ServerReply.Relayed) {
-            connection
+        if (request instanceof ClientRequest.Relay relay && answer instanceof ServerReply.Relayed local) {
+            finishLater(connection
                     .listener
                     .relay()
-                    .forward(relay, AccessRules.isSuper(connection.identities.known()), answer.zxid())
-                    .subscribe(relayed -> connection.channel.eventLoop().execute(() -> finish(relayed)));
+                    .forward(relay, AccessRules.isSuper(connection.identities.known()), local));
+        } else if (request instanceof ClientRequest.MeasureLoad window && answer instanceof ServerReply.Load empty) {
+            finishLater(connection.listener.enricher().measureLoad(empty, window));
         } else {
             finish(connection.listener.enricher().complete(answer, request));
         }
+    }
+
+    private void finishLater(Mono<ServerReply> answer) {
+        answer.subscribe(ready -> processor.connection.channel.eventLoop().execute(() -> finish(ready)));
     }
 
     private void finish(ServerReply answer) {

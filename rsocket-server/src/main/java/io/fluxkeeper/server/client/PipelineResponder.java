@@ -70,7 +70,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         this.requests = requests;
         this.payloads = payloads;
         this.compositeMetadata = compositeMetadata;
-        this.streams = new SharedStreamsResponder(connection.listener, reader, streams, this);
+        this.streams = new SharedStreamsResponder(reader, streams, this);
     }
 
     /**
@@ -98,7 +98,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             try {
                 readPayload(payload, start);
             } catch (MalformedRequestException malformed) {
-                fail(connection.listener.refuse(null, malformed, start));
+                fail(connection.refuse(null, malformed, FrameGate.requestBytes(payload), start));
             } finally {
                 reading = false;
                 payload.release();
@@ -178,7 +178,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         try {
             requests.handle(reader, RouteTable.readTag(request), size, request, startNanos, trace, this, number);
         } catch (MalformedRequestException malformed) {
-            answered(number, connection.listener.refuse(null, malformed, startNanos));
+            answered(number, connection.refuse(null, malformed, size, startNanos));
         }
     }
 

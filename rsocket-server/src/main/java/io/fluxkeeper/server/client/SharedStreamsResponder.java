@@ -29,7 +29,6 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
      */
     private static final int FIRST_LETTERS = PipelineFormat.STREAM.charAt(0) << 8 | PipelineFormat.STREAM.charAt(1);
 
-    private final ClientServices listener;
     private final RSocketRequestReader reader;
     private final WatchStreamProcessor processor;
     private final PipelineResponder pipeline;
@@ -40,12 +39,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
 
     private List<Long> demands = new ArrayList<>();
 
-    SharedStreamsResponder(
-            ClientServices listener,
-            RSocketRequestReader reader,
-            WatchStreamProcessor processor,
-            PipelineResponder pipeline) {
-        this.listener = listener;
+    SharedStreamsResponder(RSocketRequestReader reader, WatchStreamProcessor processor, PipelineResponder pipeline) {
         this.reader = reader;
         this.processor = processor;
         this.pipeline = pipeline;
@@ -63,7 +57,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
             read(number, entry, size, startNanos);
         } catch (MalformedRequestException malformed) {
             cancel(number);
-            pipeline.ended(number, listener.refuse(null, malformed, startNanos));
+            pipeline.ended(number, processor.connection.refuse(null, malformed, size, startNanos));
         }
     }
 

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.server.load.LoadRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,17 @@ final class WatchStreamProcessor {
      * @return the error, or null on success
      */
     ServerReply.@Nullable Refused reserveMemory(WatchStream watch) {
+        ServerReply.Refused refused = admit(watch);
+        // A stream that starts with a write is counted when that write is answered.
+        if (refused != null || !(watch.request instanceof RecipeRequest recipe && recipe.stamp() != null)) {
+            LoadRequest read =
+                    LoadRequest.of(LoadRequest.Kind.READ, watch.request.path().value());
+            connection.load.record(read, 0, refused != null, watch.startNanos);
+        }
+        return refused;
+    }
+
+    private ServerReply.@Nullable Refused admit(WatchStream watch) {
         ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();
         if (unauthenticated != null) {
             listener.metrics().answered(watch.route, unauthenticated, watch.startNanos);

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.server.audit.RequestObservers;
+import io.fluxkeeper.server.load.LoadMonitor;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.tls.PortTls;
 
@@ -23,7 +24,8 @@ public record FrontServices(
         PortTls tls,
         AccessSettings access,
         Authenticator users,
-        RequestObservers requestObservers) {
+        RequestObservers requestObservers,
+        LoadMonitor load) {
     /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
         return of(
@@ -59,6 +61,7 @@ public record FrontServices(
                 tls,
                 access,
                 new Authenticator(mailbox, port, access.plain()),
-                requestObservers);
+                requestObservers,
+                new LoadMonitor());
     }
 }

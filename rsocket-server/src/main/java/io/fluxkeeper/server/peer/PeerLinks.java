@@ -180,7 +180,7 @@ public final class PeerLinks implements PeerPort {
             return Mono.error(new TransferException("it is not connected to peer " + config.self()));
         }
         return link.remoteVersions().semanticsMax() < SemanticsVersion.RELAYS
-                ? Mono.error(new TransferException("it runs an older release, so connect to it directly"))
+                ? Mono.error(new TransferException("it runs an older release, so upgrade it or connect to it directly"))
                 : relays.request(link, request);
     }
 

@@ -20,6 +20,7 @@ import io.fluxkeeper.server.admin.FindPage;
 import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.HistoryPage;
 import io.fluxkeeper.server.admin.HoldersPage;
+import io.fluxkeeper.server.admin.LoadPage;
 import io.fluxkeeper.server.admin.LocalAdminClient;
 import io.fluxkeeper.server.admin.MemberAddresses;
 import io.fluxkeeper.server.admin.PeersByClient;
@@ -134,6 +135,7 @@ final class AdminPort {
         MemberAddresses members = new MemberAddresses(adminQuery, config.id(), all, relay);
         pages.put("/ensemble", new EnsemblePage(members, all));
         pages.put("/disks", new DisksPage(members, all));
+        pages.put("/load", new LoadPage(members, front.load()));
         pages.put("/settings", new SettingsPage(adminQuery));
         pages.put("/holders", new HoldersPage(adminQuery));
         pages.put("/recipes", new RecipesPage(adminQuery, members));

@@ -4,7 +4,10 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.watch.WatchedEvent.Kind;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.RequestCost;
+import io.fluxkeeper.server.load.LoadRequest;
 import java.util.List;
 
 /**
@@ -28,7 +31,7 @@ record PendingZooKeeperRequest(
         int failedOperation,
         int baseCost,
         long startNanos)
-        implements ReplyHandle {
+        implements ReplyHandle, LoadRequest {
     /** The memory charged for the request until it is answered. */
     long cost() {
         return baseCost + RequestCost.decoded(request, operations.size());
@@ -37,6 +40,33 @@ record PendingZooKeeperRequest(
     /** The path of the request's first znode, or empty if it has none. */
     String subject() {
         return paths.isEmpty() ? path : paths.get(0);
+    }
+
+    @Override
+    public boolean isWrite() {
+        return request instanceof FifoRequest.Logged;
+    }
+
+    @Override
+    public Kind loadKind() {
+        if (isWrite()) {
+            return Kind.WRITE;
+        }
+        boolean reads = request instanceof FifoRequest.Read
+                || request instanceof FifoRequest.ReadAll
+                || request instanceof FifoRequest.LookUp
+                || request instanceof FifoRequest.Watch
+                || request instanceof FifoRequest.Restore;
+        return reads ? Kind.READ : Kind.OTHER;
+    }
+
+    @Override
+    public String loadPath() {
+        ZnodePath first = request instanceof FifoRequest.ReadAll multi
+                        && !multi.requests().isEmpty()
+                ? multi.requests().get(0).subject()
+                : null;
+        return first == null ? subject() : first.value();
     }
 
     @Override

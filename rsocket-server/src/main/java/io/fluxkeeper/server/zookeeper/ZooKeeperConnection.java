@@ -18,6 +18,7 @@ import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.RequestTimers;
+import io.fluxkeeper.server.load.LoadRecorder;
 import io.fluxkeeper.server.tls.PortTls;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
 import io.netty.buffer.ByteBuf;
@@ -70,6 +71,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final Identities identities;
     private final @Nullable SaslHandshake sasl;
     private final TrafficStats traffic = new TrafficStats();
+    private final LoadRecorder load;
     private final ZooKeeperRequestReader reader;
     private final ReplyEncoder writer;
     private final Outbox outbox;
@@ -130,6 +132,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.identities = new Identities(
                 ((InetSocketAddress) channel.remoteAddress()).getAddress(),
                 services.front().operators());
+        this.load = services.front()
+                .load()
+                .connected("zookeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
         SaslService saslService = services.settings().sasl();
         this.sasl = saslService == null
                 ? null
@@ -568,16 +573,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private void measure(PendingZooKeeperRequest pending, ServerReply reply, long took) {
         int route = OpRoutes.index(pending);
         services.timers().record(route, RequestTimers.refusal(reply), took);
+        int wireBytes = Math.max(0, pending.baseCost() - RequestCost.base(0, ticket.identityBytes()));
+        load.answered(pending, wireBytes, reply, pending.startNanos() + took);
         SlowRequests slow = services.front().requestObservers().slow();
         if (slow.isSlow(took)) {
             slow.log(
                     new SlowRequests.Requester(
                             protocol(), (InetSocketAddress) channel.remoteAddress(), identities.known()),
-                    new SlowRequests.Request(
-                            RequestTimers.name(route),
-                            pending.subject(),
-                            pending.request() instanceof FifoRequest.Logged,
-                            null),
+                    new SlowRequests.Request(RequestTimers.name(route), pending.subject(), pending.isWrite(), null),
                     pending.startNanos(),
                     took);
         }
@@ -654,6 +657,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (audit != null) {
             audit.closed();
         }
+        load.closed();
         services.closed(this);
         ticket.leave();
         Runnable release = budget.close();

@@ -92,6 +92,7 @@ public final class ZooKeeperListener {
         String refused = ticket.enter(Admission.ZOOKEEPER_CONNECTION_BYTES);
         if (refused != null) {
             refusals.log("Refused a ZooKeeper client at " + channel.remoteAddress() + ": " + refused);
+            services.front().load().refused("zookeeper", (InetSocketAddress) channel.remoteAddress());
             ChannelFuture unused = channel.close();
             return;
         }

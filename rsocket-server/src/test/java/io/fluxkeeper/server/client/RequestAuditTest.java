@@ -52,6 +52,7 @@ class RequestAuditTest {
                         Routes.SETTINGS_LIST,
                         Routes.PEER_CLIENTS,
                         Routes.PEER_MEASURE,
+                        Routes.PEER_LOAD,
                         Routes.PEER_READ_ONLY);
     }
 }

@@ -903,6 +903,24 @@ public sealed interface ClientRequest {
     }
 
     /**
+     * {@code peer.load}: returns the clients and paths that have recently caused the most load on this peer.
+     *
+     * @param seconds how far to look back; {@link #SECONDS_DEFAULT} if omitted
+     */
+    record MeasureLoad(Integer seconds) implements PeerRequest {
+        public static final int SECONDS_DEFAULT = 10;
+        public static final int SECONDS_MAX = 60;
+
+        public MeasureLoad {
+            seconds = seconds == null ? SECONDS_DEFAULT : seconds; // JSON may omit this field
+            if (seconds < 1 || seconds > SECONDS_MAX) {
+                throw new IllegalArgumentException(
+                        "field 'seconds' must be between 1 and " + SECONDS_MAX + ", not " + seconds);
+            }
+        }
+    }
+
+    /**
      * {@code ensemble.handover}: starts a leader transfer. A leader also starts a transfer by itself when it shuts
      * down.
      *
@@ -913,39 +931,52 @@ public sealed interface ClientRequest {
     /**
      * {@code peer.relay}: has another member answer an administrative request, for clients that reach only this peer.
      *
-     * @param route {@code ensemble.status}, {@code peer.measure}, {@code peer.clients} or {@code ensemble.handover}
+     * @param route {@code ensemble.status}, {@code peer.measure}, {@code peer.clients}, {@code peer.load} or
+     *     {@code ensemble.handover}
      * @param after as in {@link ListClients}
      * @param to as in {@link HandOver}
+     * @param seconds as in {@link MeasureLoad}
      */
     record Relay(
             PeerId peer,
             String route,
             @Nullable Long after,
-            @Nullable PeerId to) implements PeerRequest {
+            @Nullable PeerId to,
+            @Nullable Integer seconds) implements PeerRequest {
+        public Relay(PeerId peer, String route, @Nullable Long after, @Nullable PeerId to) {
+            this(peer, route, after, to, null);
+        }
+
         public Relay {
             require(peer, "peer");
             require(route, "route");
-            ClientRequest relayed = request(route, after, to);
+            ClientRequest relayed = request(route, after, to, seconds);
             if (after != null && !(relayed instanceof ListClients) || to != null && !(relayed instanceof HandOver)) {
                 throw new IllegalArgumentException(
                         "field 'after' requires the route peer.clients, and field 'to' requires ensemble.handover");
+            }
+            if (seconds != null && !(relayed instanceof MeasureLoad)) {
+                throw new IllegalArgumentException("field 'seconds' requires the route peer.load");
             }
         }
 
         /** The request that the other member answers. */
         public ClientRequest relayed() {
-            return request(route, after, to);
+            return request(route, after, to, seconds);
         }
 
-        private static ClientRequest request(String route, @Nullable Long after, @Nullable PeerId to) {
+        private static ClientRequest request(
+                String route, @Nullable Long after, @Nullable PeerId to, @Nullable Integer seconds) {
             return switch (route) {
                 case "ensemble.status" -> new EnsembleStatus();
                 case "peer.measure" -> new MeasurePeer();
                 case "peer.clients" -> new ListClients(after, null);
+                case "peer.load" -> new MeasureLoad(seconds == null ? MeasureLoad.SECONDS_DEFAULT : seconds);
                 case "ensemble.handover" -> new HandOver(to);
                 default ->
                     throw new IllegalArgumentException(
-                            "field 'route' must be ensemble.status, peer.measure, peer.clients or ensemble.handover");
+                            "field 'route' must be ensemble.status, peer.measure, peer.clients, peer.load or"
+                                    + " ensemble.handover");
             };
         }
 

@@ -106,6 +106,8 @@ public final class Routes {
             response("peer.clients", ClientRequest.ListClients.class, ServerReply.Clients.class);
     public static final Route<ClientRequest.MeasurePeer, ServerReply.Measured> PEER_MEASURE =
             response("peer.measure", ClientRequest.MeasurePeer.class, ServerReply.Measured.class);
+    public static final Route<ClientRequest.MeasureLoad, ServerReply.Load> PEER_LOAD =
+            response("peer.load", ClientRequest.MeasureLoad.class, ServerReply.Load.class);
     public static final Route<ClientRequest.BeginReadOnly, ServerReply.Synced> PEER_READ_ONLY =
             response("peer.readonly", ClientRequest.BeginReadOnly.class, ServerReply.Synced.class);
     public static final Route<ClientRequest.HandOver, ServerReply.HandedOver> ENSEMBLE_HAND_OVER =
@@ -146,6 +148,7 @@ public final class Routes {
             SETTINGS_CHANGE,
             PEER_CLIENTS,
             PEER_MEASURE,
+            PEER_LOAD,
             ENSEMBLE_HAND_OVER,
             PEER_RELAY,
             PEER_READ_ONLY);

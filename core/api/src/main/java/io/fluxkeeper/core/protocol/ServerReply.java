@@ -514,6 +514,36 @@ public sealed interface ServerReply {
     record Measured(Zxid zxid, PeerId peer, int appends, long appendMicros, long appendMicrosMax, long freeBytes)
             implements ServerReply, Brief {}
 
+    /**
+     * The clients and paths that have recently caused the most load on this peer. The lists are sorted by requests,
+     * and include the leading rows of every {@link LoadMeasure}.
+     *
+     * @param millis the length of the window; shorter than requested if the peer has only just started
+     * @param estimated whether the counts are extrapolated from a random sample of the requests
+     * @param total the load of all clients together
+     * @param pathsHidden why the reply contains no paths; null if the caller may see them
+     */
+    record Load(
+            Zxid zxid,
+            PeerId peer,
+            int millis,
+            boolean estimated,
+            LoadCounts total,
+            List<ClientLoad> clients,
+            List<PathLoad> paths,
+            @Nullable String pathsHidden)
+            implements ServerReply, Brief {
+        /** Returns a copy without any path, or this reply if {@code why} is null. */
+        public Load hidingPaths(@Nullable String why) {
+            if (why == null) {
+                return this;
+            }
+            List<ClientLoad> withoutPaths =
+                    clients.stream().map(ClientLoad::withoutPath).toList();
+            return new Load(zxid, peer, millis, estimated, total, withoutPaths, List.of(), why);
+        }
+    }
+
     /** The reply to a leader transfer request: this peer is no longer the leader. */
     record HandedOver(Zxid zxid) implements ServerReply, Brief {}
 
@@ -528,11 +558,16 @@ public sealed interface ServerReply {
             @Nullable Status status,
             @Nullable Measured measured,
             @Nullable Clients clients,
+            @Nullable Load load,
             @Nullable String failure)
             implements ServerReply, Brief {
         /** Creates a reply that carries no answer. */
         public static Relayed empty(Zxid zxid, @Nullable String failure) {
-            return new Relayed(zxid, null, null, null, failure);
+            return new Relayed(zxid, null, null, null, null, failure);
+        }
+
+        public static Relayed of(Zxid zxid, Load load) {
+            return new Relayed(zxid, null, null, null, load, null);
         }
     }
 

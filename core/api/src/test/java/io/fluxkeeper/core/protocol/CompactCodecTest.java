@@ -78,6 +78,7 @@ class CompactCodecTest {
                         Routes.SETTINGS_CHANGE,
                         Routes.PEER_CLIENTS,
                         Routes.PEER_MEASURE,
+                        Routes.PEER_LOAD,
                         Routes.PEER_READ_ONLY);
     }
 

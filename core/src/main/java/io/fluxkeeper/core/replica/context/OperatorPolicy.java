@@ -48,6 +48,8 @@ public final class OperatorPolicy {
         CHANGE_SETTINGS("change settings", Reserved.ONCE_CLOSED),
         TRANSFER_LEADERSHIP("hand over leadership", Reserved.ONCE_CLOSED),
         LIST_CLIENTS("list clients", Reserved.ONCE_CLOSED),
+        /** The paths that other clients request may lie below a znode that the caller may not list. */
+        SEE_REQUESTED_PATHS("see the paths of requests", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
         WRITE_SYSTEM_ZNODES("make this change in /zookeeper", Reserved.ONCE_CLOSED);
 
         private final String description;

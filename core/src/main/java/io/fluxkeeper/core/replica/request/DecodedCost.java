@@ -13,7 +13,7 @@ public final class DecodedCost {
     public static final int ENTRY_BYTES = 128;
 
     /**
-     * The memory charged for a request to list clients. The whole page of clients is built at once, and stays in memory
+     * The memory charged for a request to list clients or their load. The whole page of clients is built at once, and stays in memory
      * until the client has read it.
      */
     private static final int CLIENT_PAGE_BYTES = 256 << 10;
@@ -50,8 +50,15 @@ public final class DecodedCost {
         return CLIENT_PAGE_BYTES;
     }
 
+    static int ofMeasureLoad(ClientRequest.MeasureLoad request, int identityBytes) {
+        return CLIENT_PAGE_BYTES;
+    }
+
     static int ofRelay(ClientRequest.Relay request, int identityBytes) {
-        return request.relayed() instanceof ClientRequest.ListClients ? CLIENT_PAGE_BYTES : 0;
+        ClientRequest relayed = request.relayed();
+        return relayed instanceof ClientRequest.ListClients || relayed instanceof ClientRequest.MeasureLoad
+                ? CLIENT_PAGE_BYTES
+                : 0;
     }
 
     private static int ofOperations(List<Operation> operations, int identityBytes) {

@@ -42,6 +42,7 @@ public final class RequestKinds {
             unaudited(Routes.SETTINGS_LIST, DecodedCost::none),
             unaudited(Routes.PEER_CLIENTS, DecodedCost::ofListClients),
             unaudited(Routes.PEER_MEASURE, DecodedCost::none),
+            unaudited(Routes.PEER_LOAD, DecodedCost::ofMeasureLoad),
             unaudited(Routes.PEER_READ_ONLY, DecodedCost::none),
             // A stream is charged to the watch budget. The write that starts it is charged as a multi.
             audited(Routes.LOCK, DecodedCost::none),

@@ -25,6 +25,7 @@ final class AdminFloods {
                 "/status",
                 "/ensemble",
                 "/disks",
+                "/load",
                 "/settings",
                 "/samples",
                 "/users",

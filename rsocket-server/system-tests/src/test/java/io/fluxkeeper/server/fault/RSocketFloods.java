@@ -333,6 +333,9 @@ final class RSocketFloods {
         rows.add(withIdentities(accepted("peer.clients", "many identities", s -> "{}"))
                 .on(16));
         rows.add(refused("peer.clients", "limit too high", s -> "{'limit':1000000}"));
+        rows.add(withIdentities(accepted("peer.load", "longest window", s -> "{'seconds':60}"))
+                .on(16));
+        rows.add(refused("peer.load", "window too long", s -> "{'seconds':1000000}"));
         rows.add(refused("ensemble.handover", "no other peer", s -> "{}"));
         return rows;
     }
