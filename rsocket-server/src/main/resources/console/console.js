@@ -2,6 +2,7 @@
 
 import * as changes from "./changes.js";
 import * as clients from "./clients.js";
+import * as load from "./load.js";
 import * as overview from "./overview.js";
 import { follow, get, signedIn, signIn, UNAUTHORIZED } from "./peer.js";
 import * as peers from "./peers.js";
@@ -16,7 +17,7 @@ import * as znode from "./znode.js";
 
 const RETRY_MILLIS = 2000;
 const POLL_MILLIS = 3000;
-const POLLED = { overview, recipes, peers, clients, users, quotas };
+const POLLED = { overview, recipes, peers, clients, load, users, quotas };
 
 const changeStream = new AbortController();
 const polling = new Set(); // the views with a request in flight
@@ -40,7 +41,7 @@ async function submitSignIn(event) {
   $("who").textContent = escapeInvisible("Signed in as " + signedIn());
   $("sign-in").hidden = true;
   $("views").hidden = $("leave").hidden = false;
-  [tree, znode, search, recipes, changes, clients, users, quotas].forEach(module => module.start());
+  [tree, znode, search, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
   addEventListener("hashchange", navigate);
   navigate();
   setInterval(() => poll(view), POLL_MILLIS);

@@ -37,6 +37,7 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
             "health",
             "history",
             "holders",
+            "load",
             "overview",
             "peer",
             "peers",

@@ -55,6 +55,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Drives the console in headless Chromium as an operator would. Screenshots go to {@code target/console}. */
@@ -696,6 +697,42 @@ class ConsoleIT {
         press("Remove bert");
         confirm("Remove bert");
         await().atMost(SOON).until(() -> !command("users").contains("bert"));
+    }
+
+    @Test
+    void loadViewNamesTheClientAndThePathsOfAFlood() throws Exception {
+        FluxkeeperClient flood = clientOfShownPeer()
+                .authenticate("digest", "<b>eve:secret")
+                .connect()
+                .block(SOON);
+        String session = flood.raw()
+                .create("/<i>flood", null, CreateMode.EPHEMERAL)
+                .block(SOON)
+                .stat()
+                .ephemeralOwner()
+                .toString();
+        Flux.range(0, 5_000)
+                .flatMap(i -> flood.raw().get("/<i>flood/" + i).onErrorComplete(), 100)
+                .blockLast(SOON);
+        flood.close().block(SOON);
+
+        view("load");
+        browser.click("#load-window [value='60']");
+        browser.click("#load-sort [value=rejected]");
+        browser.awaitText("#load-clients tr:nth-child(2)", "fluxkeeper, closed");
+        assertThat(browser.text("#load-clients tr:nth-child(2)"))
+                .contains("127.0.0.1:", session, "digest:<b>eve:x", "/<i>flood/**", "~");
+        browser.awaitText("#load-estimated", "random sample");
+        assertThatItFits("load", 1200);
+        try {
+            browser.resize(360, 1200);
+            assertThatItFits("phone-load", 360);
+        } finally {
+            browser.resize(1200, 800);
+        }
+        browser.click("#load-paths tr:nth-child(2) a");
+        await().atMost(SOON)
+                .until(() -> browser.run("return location.hash").asText().equals("#/znodes/%3Ci%3Eflood"));
     }
 
     @Test
