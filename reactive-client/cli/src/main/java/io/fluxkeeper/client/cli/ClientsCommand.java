@@ -55,7 +55,11 @@ final class ClientsCommand extends ServiceCommand {
 
     /** Formats the client's identities for a table cell. */
     static String identitiesCell(ConnectedClient client) {
-        return orNone(withoutAddress(client)
+        return identitiesCell(withoutAddress(client).toList());
+    }
+
+    static String identitiesCell(List<Identity> identities) {
+        return orNone(identities.stream()
                 .map(who -> who.id().isEmpty() ? who.scheme() : IdentityFormat.format(who))
                 .toList());
     }
@@ -65,7 +69,7 @@ final class ClientsCommand extends ServiceCommand {
         return client.identities().stream().filter(who -> !who.scheme().equals("ip"));
     }
 
-    private static String describe(Identity who) {
+    static String describe(Identity who) {
         return who.id().isEmpty() ? who.scheme() : who.scheme() + ":" + who.id();
     }
 

@@ -27,9 +27,15 @@ final class PeerFailures {
     }
 
     static String describe(Throwable failure) {
-        if (failure instanceof BadRequestException refused && Failures.isUnsupported(refused)) {
+        if (failure instanceof BadRequestException refused
+                && (Failures.isUnsupported(refused) || cannotRelay(refused))) {
             return "this peer's version does not support the request";
         }
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    }
+
+    /** Whether the connected peer relays requests, but does not know the route that it was asked to relay. */
+    private static boolean cannotRelay(BadRequestException refused) {
+        return String.valueOf(refused.getMessage()).contains("field 'route'");
     }
 }

@@ -70,6 +70,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             PeersCommand.class,
             HandoverCommand.class,
             ClientsCommand.class,
+            TopCommand.class,
             HoldersCommand.class,
             SettingsCommand.class,
             UsersCommand.class,

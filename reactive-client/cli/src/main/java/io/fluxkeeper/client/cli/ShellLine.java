@@ -38,6 +38,7 @@ import picocli.CommandLine.ScopeType;
             PeersCommand.class,
             HandoverCommand.class,
             ClientsCommand.class,
+            TopCommand.class,
             HoldersCommand.class,
             SettingsCommand.class,
             UsersCommand.class,

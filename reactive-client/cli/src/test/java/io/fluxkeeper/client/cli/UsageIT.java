@@ -141,6 +141,7 @@ class UsageIT {
                 "stat",
                 "count",
                 "biggest",
+                "top",
                 "put",
                 "tree",
                 "history",

@@ -67,6 +67,7 @@ class UntrustedTextTest {
     @ValueSource(
             strings = {
                 "clients",
+                "top --window 1m -n 100",
                 "holders /lock",
                 "holders /",
                 "getacl /acl",
