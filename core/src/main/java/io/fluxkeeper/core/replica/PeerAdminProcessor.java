@@ -70,7 +70,7 @@ final class PeerAdminProcessor {
     private ServerReply.Load emptyLoad(Requested from) {
         String pathsHidden = loadPaths.whyHidden(from.identities());
         return new ServerReply.Load(
-                context.state.applied(), self(), 0, false, LoadCounts.ZERO, List.of(), List.of(), pathsHidden);
+                context.state.applied(), self(), 0, 0, false, LoadCounts.ZERO, List.of(), List.of(), pathsHidden);
     }
 
     private PeerId self() {

@@ -47,6 +47,7 @@ public record LoadPage(MemberAddresses members, LoadMonitor monitor) implements 
         json.put("peer", peer.value());
         json.put("address", address);
         if (reply instanceof ServerReply.Load load) {
+            json.put("time", load.time());
             json.put("millis", load.millis());
             json.put("estimated", load.estimated());
             json.put("total", load.total());

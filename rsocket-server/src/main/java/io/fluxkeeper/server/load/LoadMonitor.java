@@ -114,7 +114,7 @@ public final class LoadMonitor {
         long now = nanoTime.getAsLong();
         long window = Math.min(TimeUnit.SECONDS.toNanos(seconds), now - startNanos);
         int millis = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(window));
-        return LoadReport.of(applied, self, millis, estimates(now - window));
+        return LoadReport.of(applied, self, System.currentTimeMillis(), millis, estimates(now - window));
     }
 
     List<Estimate> estimates(long sinceNanos) {

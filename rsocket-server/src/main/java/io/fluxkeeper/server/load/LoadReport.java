@@ -22,7 +22,7 @@ final class LoadReport {
 
     private LoadReport() {}
 
-    static ServerReply.Load of(Zxid applied, PeerId self, int millis, List<Estimate> estimates) {
+    static ServerReply.Load of(Zxid applied, PeerId self, long time, int millis, List<Estimate> estimates) {
         Tally all = new Tally();
         estimates.forEach(all::add);
         List<Tally> clients = ClientRows.of(all);
@@ -32,6 +32,7 @@ final class LoadReport {
         return new ServerReply.Load(
                 applied,
                 self,
+                time,
                 millis,
                 estimates.stream().anyMatch(each -> each.requests() > 1),
                 all.counts(),

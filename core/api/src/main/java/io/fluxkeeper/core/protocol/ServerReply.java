@@ -518,6 +518,7 @@ public sealed interface ServerReply {
      * The clients and paths that have recently caused the most load on this peer. The lists are sorted by requests,
      * and include the leading rows of every {@link LoadMeasure}.
      *
+     * @param time the end of the window by the peer's clock, in epoch milliseconds
      * @param millis the length of the window; shorter than requested if the peer has only just started
      * @param estimated whether the counts are extrapolated from a random sample of the requests
      * @param total the load of all clients together
@@ -526,6 +527,7 @@ public sealed interface ServerReply {
     record Load(
             Zxid zxid,
             PeerId peer,
+            long time,
             int millis,
             boolean estimated,
             LoadCounts total,
@@ -540,7 +542,7 @@ public sealed interface ServerReply {
             }
             List<ClientLoad> withoutPaths =
                     clients.stream().map(ClientLoad::withoutPath).toList();
-            return new Load(zxid, peer, millis, estimated, total, withoutPaths, List.of(), why);
+            return new Load(zxid, peer, time, millis, estimated, total, withoutPaths, List.of(), why);
         }
     }
 

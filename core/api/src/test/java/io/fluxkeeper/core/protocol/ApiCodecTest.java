@@ -269,6 +269,7 @@ class ApiCodecTest {
                 new ServerReply.Load(
                         ZXID,
                         new PeerId(1),
+                        5,
                         10_000,
                         true,
                         new LoadCounts(1, 2, 3, 4, 5, Long.MAX_VALUE),

@@ -4,7 +4,6 @@ import io.fluxkeeper.client.cli.LoadRanking.Row;
 import io.fluxkeeper.core.protocol.ClientLoad;
 import io.fluxkeeper.core.protocol.LoadMeasure;
 import io.fluxkeeper.core.protocol.PathLoad;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,16 +12,16 @@ import java.util.Locale;
 final class LoadJson {
     private LoadJson() {}
 
-    static List<JsonLine> lines(LoadRanking ranking, Instant now) {
+    static List<JsonLine> lines(LoadRanking ranking) {
         List<JsonLine> lines = new ArrayList<>();
         for (Row<String> row : ranking.peers()) {
-            lines.add(line("peer", row, now)
+            lines.add(line("peer", row)
                     .put("address", row.subject())
                     .put("pathsHidden", row.report().pathsHidden()));
         }
         for (Row<ClientLoad> row : ranking.clients()) {
             ClientLoad client = row.subject();
-            lines.add(line("client", row, now)
+            lines.add(line("client", row)
                     .put("address", client.address())
                     .put("protocol", client.protocol())
                     .put(
@@ -38,17 +37,17 @@ final class LoadJson {
                     .put("path", client.path()));
         }
         for (Row<PathLoad> row : ranking.paths()) {
-            lines.add(line("path", row, now)
+            lines.add(line("path", row)
                     .put("path", row.subject().path())
                     .put("client", row.subject().client()));
         }
         return lines;
     }
 
-    private static JsonLine line(String type, Row<?> row, Instant now) {
+    private static JsonLine line(String type, Row<?> row) {
         JsonLine line = new JsonLine()
                 .put("type", type)
-                .put("time", now.toEpochMilli())
+                .put("time", row.report().time())
                 .put("peer", row.report().peer().value())
                 .put("millis", row.report().millis())
                 .put("estimated", row.report().estimated());

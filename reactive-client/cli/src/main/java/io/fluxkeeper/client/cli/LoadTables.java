@@ -23,15 +23,16 @@ final class LoadTables {
 
     private LoadTables() {}
 
-    static List<String> lines(LoadRanking ranking, Instant now) {
+    static List<String> lines(LoadRanking ranking) {
         List<Load> reports = ranking.peers().stream().map(Row::report).toList();
         if (reports.isEmpty()) {
             return List.of();
         }
         int millis = reports.stream().mapToInt(Load::millis).max().orElseThrow();
+        Instant end = Instant.ofEpochMilli(reports.get(0).time());
         List<String> lines = new ArrayList<>();
         lines.add("Load in the " + Math.max(1, Math.round(millis / 1_000.0)) + " s before "
-                + now.truncatedTo(ChronoUnit.SECONDS) + ", by "
+                + end.truncatedTo(ChronoUnit.SECONDS) + ", by "
                 + ranking.sort().name().toLowerCase(Locale.ROOT)
                 + (reports.stream().anyMatch(Load::estimated) ? " (~ is an estimate from a sample)" : ""));
         addTable(lines, ranking.peers(), List.of("ADDRESS"), List::of);

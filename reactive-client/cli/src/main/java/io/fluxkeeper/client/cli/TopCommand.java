@@ -8,7 +8,6 @@ import io.fluxkeeper.core.protocol.LoadMeasure;
 import io.fluxkeeper.core.protocol.ServerReply.Load;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -132,9 +131,9 @@ final class TopCommand extends ServiceCommand {
         }
         LoadRanking ranking = LoadRanking.of(peers, sort, top);
         if (environment().json()) {
-            LoadJson.lines(ranking, Instant.now()).forEach(line -> out.printlnVerbatim(line.toString()));
+            LoadJson.lines(ranking).forEach(line -> out.printlnVerbatim(line.toString()));
         } else {
-            LoadTables.lines(ranking, Instant.now()).forEach(out::println);
+            LoadTables.lines(ranking).forEach(out::println);
         }
         return PeerFailures.report(peers, environment().console());
     }

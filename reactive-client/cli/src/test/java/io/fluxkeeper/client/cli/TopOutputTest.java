@@ -13,7 +13,6 @@ import io.fluxkeeper.core.protocol.LoadMeasure;
 import io.fluxkeeper.core.protocol.PathLoad;
 import io.fluxkeeper.core.protocol.ServerReply.Load;
 import io.fluxkeeper.core.znode.Identity;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +26,7 @@ class TopOutputTest {
         List<PathLoad> paths = List.of(new PathLoad("/a/**", "c:" + id, counts));
         return new PeerResponse<>(
                 "p:" + id,
-                new Load(Zxid.ZERO, new PeerId(id), millis, estimated, counts, List.of(client), paths, null),
+                new Load(Zxid.ZERO, new PeerId(id), 0, millis, estimated, counts, List.of(client), paths, null),
                 null);
     }
 
@@ -35,7 +34,7 @@ class TopOutputTest {
     void rowsOfAllPeersAreRankedByRateAndEstimatesAreMarked() {
         List<PeerResponse<Load>> peers = List.of(peer(1, 10_000, false, 900), peer(2, 500, true, 800));
 
-        assertThat(String.join("\n", LoadTables.lines(LoadRanking.of(peers, LoadMeasure.READS, 1), Instant.EPOCH)))
+        assertThat(String.join("\n", LoadTables.lines(LoadRanking.of(peers, LoadMeasure.READS, 1))))
                 .isEqualTo("""
                         Load in the 10 s before 1970-01-01T00:00:00Z, by reads (~ is an estimate from a sample)
 
