@@ -10,7 +10,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.inspect.LockQueueView;
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.inspect.LockReader;
+import io.fluxkeeper.client.inspect.ZnodeLister;
 import io.fluxkeeper.client.recipe.config.Counter;
 import io.fluxkeeper.client.recipe.config.Setting;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
@@ -29,6 +31,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -38,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -329,11 +333,9 @@ class RecipeOptionsTest {
                 var next = permit.acquire(client).toFuture();
                 ensemble.runFor(ofSeconds(1));
                 assertThat(next).isNotDone();
-                LockQueueView view = new LockQueueView(10);
-                ensemble.await(client.raw().listPage(ChildrenSpec.of("/pool"), true))
-                        .children()
-                        .forEach(view::add);
-                assertThat(view.participants()).last().matches(waiter -> !waiter.holds());
+                LockReader.Contenders view =
+                        ensemble.await(new LockReader(new OpenLister(client), 10).read(ZnodePath.of("/pool")));
+                assertThat(view.first()).last().matches(waiter -> !waiter.holds());
                 ensemble.await(held.release());
                 ensemble.runUntil(next::isDone);
                 ensemble.await(next.join().release());
@@ -408,5 +410,23 @@ class RecipeOptionsTest {
             ensemble.await(QUEUE.consume(client, 1, one -> Flux.just(one, one)).next());
         });
         assertThat(logOf(QueueConsumer.class, scenario)).anyMatch(line -> line.contains("received 1 results"));
+    }
+
+    /** Lists znodes that exist and are open to all. */
+    private record OpenLister(FluxkeeperClient client) implements ZnodeLister {
+        @Override
+        public Mono<ServerReply.Listed> list(ZnodePath parent, @Nullable String after, int limit, boolean data) {
+            return client.raw().listPage(new ChildrenSpec(parent, after, limit, false, Freshness.local()), data);
+        }
+
+        @Override
+        public boolean isMissing(Throwable failure) {
+            return false;
+        }
+
+        @Override
+        public boolean isDenied(Throwable failure) {
+            return false;
+        }
     }
 }
