@@ -153,5 +153,10 @@ final class RootPrefixer {
         public Condition onData(RootPath root, Condition.Data condition) {
             return new Condition.Data(root.resolve(condition.path()), NullableBytes.of(condition.data()));
         }
+
+        @Override
+        public Condition onUnchanged(RootPath root, Condition.Unchanged condition) {
+            return new Condition.Unchanged(root.resolve(condition.path()), condition.mzxid(), condition.aversion());
+        }
     }
 }

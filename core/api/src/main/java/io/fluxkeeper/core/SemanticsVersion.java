@@ -114,6 +114,9 @@ public final class SemanticsVersion {
     /** A follower that supports this version commits on its leader's report of what is durable. */
     public static final int EARLY_COMMIT = 7;
 
+    /** Adds the undo log, its settings, the operation that purges it, and the condition {@code unchanged}. */
+    public static final int UNDO = 7;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

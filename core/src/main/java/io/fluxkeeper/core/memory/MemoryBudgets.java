@@ -42,6 +42,9 @@ public record MemoryBudgets(long heap) {
      */
     public static final long PINNED_NAMES = 6 * MIB;
 
+    /** The budget for the undo log's index and newest records, and for one read of the past. */
+    private static final long UNDO_LOG = 8 * MIB;
+
     /** MVStore's page cache. */
     private static final long STORE_CACHE = 4 * MIB;
 
@@ -77,7 +80,7 @@ public record MemoryBudgets(long heap) {
      * directly instead of calling {@link #all}, which builds a map.
      */
     private long others() {
-        long fixed = RECORDED_REPLIES + PINNED_NAMES + CHANGE_LOG + ACL_HISTORY + BASELINE;
+        long fixed = RECORDED_REPLIES + PINNED_NAMES + CHANGE_LOG + ACL_HISTORY + UNDO_LOG + BASELINE;
         long clients = sessions() + watches() + connections() + 2 * requests() + events();
         long queues = 2 * authentication() + 4 * auditBacklog() + store() + checkpointPages();
         return fixed + clients + queues + valueCache() + history();
@@ -194,7 +197,7 @@ public record MemoryBudgets(long heap) {
 
     /** The size of the LRU blob cache. */
     public long valueCache() {
-        return Math.min(64 * MIB, base() / 16);
+        return Math.max(MIB, Math.min(64 * MIB, base() / 16) - UNDO_LOG);
     }
 
     /** The budget for log entries kept so that reconnecting peers can catch up. */
@@ -253,6 +256,7 @@ public record MemoryBudgets(long heap) {
         all.put("value cache", valueCache());
         all.put("change log", CHANGE_LOG);
         all.put("ACL history", ACL_HISTORY);
+        all.put("undo log", UNDO_LOG);
         all.put("history", history());
         all.put("store", store());
         all.put("checkpoint pages", checkpointPages());

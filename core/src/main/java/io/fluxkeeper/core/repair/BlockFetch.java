@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.function.Consumer;
 
-/** Fetches the change log blocks that a {@link StateRewrite} lacks. */
+/** Fetches the blocks of the change log and the undo log that a {@link StateRewrite} lacks. */
 final class BlockFetch {
     /** The most pages that one peer is asked for at a time. They wait in the store's queue. */
     private static final int PAGES_MAX = 4;
@@ -21,7 +21,7 @@ final class BlockFetch {
         List<StateCopy> states = source.states();
         String key = wanted.isEmpty() || states.isEmpty() ? null : wanted.first();
         for (int pages = 0; key != null && pages < PAGES_MAX; pages++) {
-            RowPage.Range range = new RowPage.Range(StateTable.CHANGES, key, wanted.last() + '\0');
+            RowPage.Range range = new RowPage.Range(StateTable.ofBlock(key), key, wanted.last() + '\0');
             StateChunk blocks =
                     source.rows(states.get(states.size() - 1).file(), range).rows();
             fetched.accept(blocks);

@@ -61,7 +61,7 @@ public final class SelfRepairingStore implements StateStore {
         return damage != null;
     }
 
-    /** The sorted keys of the change log blocks that only another peer can supply. Thread-safe. */
+    /** The sorted keys of the change log blocks and undo blocks that only another peer can supply. Thread-safe. */
     public List<String> missingBlocks() {
         return missingBlocks;
     }
@@ -121,15 +121,17 @@ public final class SelfRepairingStore implements StateStore {
     }
 
     private void report(StateSlice.@Nullable Position wanted) {
-        listener.onProgress(new RewriteProgress(wanted, staged.applied(), missingBlocks.size()));
+        listener.onProgress(new RewriteProgress(wanted, staged.applied(), missingBlocks));
     }
 
     private void updateMissingBlocks(StateRewrite running) {
         List<String> now = running.missingBlocks();
         if (!now.equals(missingBlocks)) {
             if (missingBlocks.isEmpty()) {
-                listener.warn("The damage to " + fileName() + " includes part of the change log. Unless another"
-                        + " peer has a copy, the log is shortened, and watches that lag behind are reset");
+                listener.warn(
+                        "The damage to " + fileName()
+                                + " includes part of the change log or the undo log. Unless another"
+                                + " peer has a copy, that log is shortened: watches that lag behind are reset, or some paths lose their past");
             }
             missingBlocks = now;
             report(null);
@@ -155,7 +157,7 @@ public final class SelfRepairingStore implements StateStore {
         }
     }
 
-    /** Takes change log blocks from another peer. */
+    /** Takes blocks from another peer. */
     public void offerBlocks(StateChunk blocks) throws IOException {
         StateRewrite running = rewrite;
         if (running != null) {

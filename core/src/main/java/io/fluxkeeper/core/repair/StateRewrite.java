@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fills a new state file while the state keeps changing. Slices of the state in memory and ordinary deltas arrive in
- * the order in which the replica made them, so the last write of each row is its current value. Only old change log
- * blocks are not in memory. They come from the damaged file or from another peer, and must match their known hashes.
+ * the order in which the replica made them, so the last write of each row is its current value. Only old blocks of the
+ * change log and the undo log are not in memory. They come from the damaged file or from another peer, and must match their known hashes.
  */
 final class StateRewrite implements Closeable {
     private static final int STEP_BYTES = 256 << 10;
@@ -86,7 +86,7 @@ final class StateRewrite implements Closeable {
 
     private void put(StateTable table, String key, byte @Nullable [] value) throws IOException {
         digest.replace(table, key, file.put(table, key, value), value);
-        if (table == StateTable.CHANGES) {
+        if (table == StateTable.CHANGES || table == StateTable.UNDO) {
             uncopied.remove(key);
             missing.remove(key);
         }
@@ -98,8 +98,8 @@ final class StateRewrite implements Closeable {
             String key = blocks.keys().get(row);
             byte[] block = blocks.values().get(row);
             Long hash = uncopied.getOrDefault(key, missing.get(key));
-            if (hash != null && hash == StateDigest.hashOf(StateTable.CHANGES, key, block)) {
-                put(StateTable.CHANGES, key, block);
+            if (hash != null && hash == StateDigest.hashOf(blocks.table(), key, block)) {
+                put(blocks.table(), key, block);
             }
         }
     }
@@ -110,7 +110,7 @@ final class StateRewrite implements Closeable {
             return false;
         }
         String first = uncopied.firstKey();
-        offerBlocks(readDamaged(StateTable.CHANGES, first, STEP_BYTES));
+        offerBlocks(readDamaged(StateTable.ofBlock(first), first, STEP_BYTES));
         Long notFound = uncopied.remove(first);
         if (notFound != null) {
             missing.put(first, notFound);

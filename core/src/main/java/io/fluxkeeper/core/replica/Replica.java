@@ -41,6 +41,7 @@ import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
 import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
 import io.fluxkeeper.core.replica.maintenance.TtlReaper;
+import io.fluxkeeper.core.replica.maintenance.UndoPurger;
 import io.fluxkeeper.core.replica.read.ChangeLogReads;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
@@ -213,6 +214,7 @@ public final class Replica {
                 new ContainerReaper(context, sequencer),
                 new TtlReaper(context, sequencer),
                 reclaimer,
+                new UndoPurger(context, reclaimer, changeLogReads),
                 rewrites,
                 evictor);
     }

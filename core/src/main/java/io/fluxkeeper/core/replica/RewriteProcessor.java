@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Supplies the state in memory to a store that is replacing its damaged file. */
 final class RewriteProcessor implements ReplicaProcessor {
-    /** How long a leader waits for another peer's copy of a change log block before it shortens the log. */
+    /** How long a leader waits for another peer's copy of a block before it gives the block up. */
     private static final int FETCH_WAIT_MILLIS = 10_000;
 
     private final ReplicaContext context;
@@ -23,7 +23,7 @@ final class RewriteProcessor implements ReplicaProcessor {
 
     private boolean running;
     private StateSlice.@Nullable Position wanted;
-    private int missingBlocks;
+    private List<String> missingBlocks = List.of();
     private long truncateAtTick;
     private @Nullable Runnable afterRewrite;
 
@@ -42,7 +42,7 @@ final class RewriteProcessor implements ReplicaProcessor {
     void onProgress(RewriteProgress progress) {
         running = true;
         wanted = progress.wanted() == null ? wanted : progress.wanted();
-        if (progress.missingBlocks() != missingBlocks) {
+        if (!progress.missingBlocks().equals(missingBlocks)) {
             missingBlocks = progress.missingBlocks();
             boolean alone = context.config.ensemble().others().isEmpty();
             truncateAtTick = context.tick + (alone ? 1 : context.ticksOf(FETCH_WAIT_MILLIS));
@@ -58,7 +58,7 @@ final class RewriteProcessor implements ReplicaProcessor {
     void onEnded() {
         running = false;
         wanted = null;
-        missingBlocks = 0;
+        missingBlocks = List.of();
         Runnable waiting = afterRewrite;
         afterRewrite = null;
         if (waiting != null) {
@@ -92,7 +92,7 @@ final class RewriteProcessor implements ReplicaProcessor {
             return;
         }
         sendWantedRows();
-        if (missingBlocks > 0 && context.tick >= truncateAtTick && reclaimer.truncateChangeLog()) {
+        if (!missingBlocks.isEmpty() && context.tick >= truncateAtTick && reclaimer.giveUp(missingBlocks)) {
             truncateAtTick = context.tick + context.ticksOf(FETCH_WAIT_MILLIS);
         }
     }

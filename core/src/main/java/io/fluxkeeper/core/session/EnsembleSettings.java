@@ -92,6 +92,16 @@ public record EnsembleSettings(
         return added.getOrDefault(SettingDefinition.REPLY_BYTES_TOTAL_MAX, Long.MAX_VALUE);
     }
 
+    /** How long the undo log keeps a replaced znode; 0 if it is off, or if the semantics version has none. */
+    public long undoMillis() {
+        return added.getOrDefault(SettingDefinition.UNDO_MILLIS, 0L);
+    }
+
+    /** The limit on the undo log, including the blobs that it keeps on disk. */
+    public long undoBytesMax() {
+        return added.getOrDefault(SettingDefinition.UNDO_BYTES_MAX, 0L);
+    }
+
     /** Whether ACLs are enforced. */
     public boolean enforcesAcls() {
         return added.getOrDefault(SettingDefinition.ENFORCE_ACLS, 0L) == 1;

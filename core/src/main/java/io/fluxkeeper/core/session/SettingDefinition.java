@@ -28,6 +28,12 @@ public record SettingDefinition(String name, int since, long initial, long min, 
     /** Whether ACLs are enforced: 1 for yes, 0 for no. */
     public static final String ENFORCE_ACLS = "enforceAcls";
 
+    /** How long the undo log keeps a replaced znode; 0 switches it off. */
+    public static final String UNDO_MILLIS = "undoMillis";
+
+    /** The limit on the undo log's records and on the blobs that they keep on disk. */
+    public static final String UNDO_BYTES_MAX = "undoBytesMax";
+
     /** The minimum session timeout of ZooKeeper clients. Its initial value is ZooKeeper's default. */
     static final SettingDefinition ZOOKEEPER_TIMEOUT_MIN = new SettingDefinition(
             "zooKeeperTimeoutMillisMin", SemanticsVersion.ZOOKEEPER_TIMEOUTS, 4_000, 100, HOUR_MILLIS);
@@ -51,6 +57,8 @@ public record SettingDefinition(String name, int since, long initial, long min, 
             new SettingDefinition(ENFORCE_ACLS, SemanticsVersion.ACCESS_CONTROL, 0, 0, 1),
             fixed("endedSessionsMax", FIRST, 64),
             new SettingDefinition(REPLY_BYTES_TOTAL_MAX, SemanticsVersion.REPLY_EVICTION, 8 << 20, 1 << 20, 1 << 30),
+            new SettingDefinition(UNDO_MILLIS, SemanticsVersion.UNDO, 7 * 24 * HOUR_MILLIS, 0, 366 * 24 * HOUR_MILLIS),
+            new SettingDefinition(UNDO_BYTES_MAX, SemanticsVersion.UNDO, 128 << 20, 64 << 10, 16L << 30),
             fixed("changeLogCountMax", FIRST, 500_000),
             fixed("changeLogBytesMax", FIRST, 128 << 20)));
 

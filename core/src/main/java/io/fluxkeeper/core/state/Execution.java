@@ -31,9 +31,11 @@ import io.fluxkeeper.core.tree.ReservedPaths;
 import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.UndoLog;
 import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private final ZnodeTree tree;
     private final SessionTable sessions;
     private final ChangeLog log;
+    private final UndoLog undo;
     private final StateRows rows;
     private final Zxid zxid;
     private final ChecksummedBytes entry;
@@ -89,6 +92,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             ZnodeTree tree,
             SessionTable sessions,
             ChangeLog log,
+            UndoLog undo,
             StateRows rows,
             Zxid zxid,
             ChecksummedBytes entry,
@@ -96,6 +100,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         this.tree = tree;
         this.sessions = sessions;
         this.log = log;
+        this.undo = undo;
         this.rows = rows;
         this.zxid = zxid;
         this.entry = entry;
@@ -132,10 +137,15 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private Applied install(Transaction transaction, Outcome outcome) {
         List<Change> changes = List.of();
         if (outcome.plan != null) {
+            outcome.plan.reportReplaced(undo);
             tree.install(outcome.plan, rows);
             changes = outcome.plan.changes();
         }
-        if (!changes.isEmpty()) {
+        ZnodePath purged = outcome.plan == null ? null : outcome.plan.purged();
+        if (purged != null) {
+            undo.purge(purged);
+            log.restart(zxid, entry, changes, StateRows::hashOfChanges, rows);
+        } else if (!changes.isEmpty()) {
             boolean includeHistory = sessions.settings().semanticsVersion() >= SemanticsVersion.HISTORY_IN_CHANGES;
             log.append(zxid, includeHistory ? entry : null, changes, StateRows::hashOfChanges, rows);
         }
@@ -151,13 +161,21 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         if (outcome.settings != null) {
             change(outcome.settings);
         }
-        if (transaction.body() instanceof Transaction.TruncateChangeLog) {
-            log.truncate(rows);
-        }
+        trimLogs(transaction.body());
         sessions.evictReplies(rows);
         SessionId attached = outcome.session == null ? null : outcome.session.id();
         String denied = outcome.plan == null ? null : outcome.plan.denied();
         return new Applied(transaction, outcome.reply, changes, attached, outcome.ends, outcome.defect, denied);
+    }
+
+    private void trimLogs(Transaction.Body body) {
+        if (body instanceof Transaction.TruncateChangeLog) {
+            log.truncate(rows);
+        } else if (body instanceof Transaction.ShrinkUndoLog) {
+            undo.shrink();
+        } else if (body instanceof Transaction.ReplaceUndoBlock replace) {
+            undo.replace(replace.key(), replace.kept());
+        }
     }
 
     @Override
@@ -243,6 +261,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private TreePlan planFor(SessionId session) {
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
                 .withBlobs(values)
+                .boundingDeletedData(undo.isEnabled())
                 .pruningLocks(hasRecipes());
         return sessions.settings().semanticsVersion() >= SemanticsVersion.QUOTAS ? plan.withinQuotas() : plan;
     }
@@ -355,6 +374,16 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     }
 
     @Override
+    public Outcome onShrinkUndoLog(Transaction.ShrinkUndoLog shrink) {
+        return Outcome.answer(new ServerReply.Synced(zxid));
+    }
+
+    @Override
+    public Outcome onReplaceUndoBlock(Transaction.ReplaceUndoBlock replace) {
+        return Outcome.answer(new ServerReply.Synced(zxid));
+    }
+
+    @Override
     public Outcome onChangeSettings(ChangeSettings change) {
         EnsembleSettings next;
         try {
@@ -380,6 +409,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             }
         });
         sessions.change(next);
+        undo.reconfigure(next.undoMillis(), next.undoBytesMax());
     }
 
     private Refused systemError() {

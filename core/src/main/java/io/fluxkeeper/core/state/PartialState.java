@@ -30,8 +30,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Builds a consistent state from the intact rows of a damaged one, for {@code --accept-loss}. The change log is reset,
- * so that no watch can resume as if nothing had been lost.
+ * Builds a consistent state from the intact rows of a damaged one, for {@code --accept-loss}. The change log and the
+ * undo log start anew, so that no watch or revert can go on as if nothing had been lost.
  */
 public final class PartialState {
 
@@ -130,7 +130,8 @@ public final class PartialState {
                 write(file, table.getKey(), row.getKey(), row.getValue());
             }
         }
-        for (Map.Entry<String, Long> row : settings(version).entrySet()) {
+        Map<String, Long> settings = settings(version);
+        for (Map.Entry<String, Long> row : settings.entrySet()) {
             write(file, StateTable.SETTINGS, row.getKey(), bytesOf(row.getValue()));
         }
         Znode marker = Objects.requireNonNull(znodes.get(MARKER.value()));
@@ -141,11 +142,13 @@ public final class PartialState {
                 ChangeLog.firstBlock(meta.applied(), MARKER, marker));
         long chain = ChainHash.extend(meta.chain(), meta.applied(), bytesOf(digest.value()));
         StateMeta written = new StateMeta(meta.applied(), chain, digest.value());
-        return new Written(file.finish(written), written, losses());
+        return new Written(
+                file.finish(written), written, losses(settings.getOrDefault(SettingDefinition.UNDO_MILLIS, 0L) > 0));
     }
 
-    private String losses() {
-        List<String> named = new ArrayList<>(List.of("the change log"));
+    private String losses(boolean hadUndoLog) {
+        List<String> named =
+                new ArrayList<>(List.of(hadUndoLog ? "the change log and the undo log" : "the change log"));
         named.addAll(losses.subList(0, Math.min(losses.size(), LOSSES_NAMED_MAX)));
         int more = losses.size() - LOSSES_NAMED_MAX;
         return String.join("; ", named) + (more > 0 ? "; and " + more + " more" : "");

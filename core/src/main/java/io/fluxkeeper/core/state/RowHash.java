@@ -65,6 +65,7 @@ final class RowHash {
             case ENDED -> 4;
             case SETTINGS -> 5;
             case CHANGES -> 6;
+            case UNDO -> 7;
             case VALUES -> throw new IllegalArgumentException("blobs are hashed by their references, not as rows");
         };
     }

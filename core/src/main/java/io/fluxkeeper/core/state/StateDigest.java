@@ -2,6 +2,7 @@ package io.fluxkeeper.core.state;
 
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.undo.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /** Computes a state's digest from its rows, in any order, without loading the state. */
@@ -26,6 +27,9 @@ public final class StateDigest {
 
     /** One row's share of the digest. */
     public static long hashOf(StateTable table, String storedKey, byte[] row) {
+        if (table == StateTable.UNDO) {
+            return UndoLog.hashOf(storedKey, row, StateRows::hashOfUndo);
+        }
         return table == StateTable.CHANGES
                 ? StateRows.hashOfBlock(storedKey, row)
                 : RowHash.ofRow(RowHash.ofKey(table, storedKey), row, row.length);

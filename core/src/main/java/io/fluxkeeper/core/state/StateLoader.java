@@ -16,6 +16,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.UndoLog;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.ChangeLog;
 import java.util.ArrayList;
@@ -54,6 +55,8 @@ final class StateLoader implements StateMachine.Loader {
      */
     private @Nullable ChangeLog changes;
 
+    private final UndoLog undo = new UndoLog(StateRows::hashOfUndo);
+
     private long digest;
     private boolean empty = true;
     private @Nullable String firstError;
@@ -82,9 +85,8 @@ final class StateLoader implements StateMachine.Loader {
         if (table == StateTable.CHANGES && changes == null) {
             createChangeLog();
         }
-        // A change log block is hashed later, per transaction. A blob is covered by the hash of the row that references
-        // it.
-        long hash = table == StateTable.CHANGES || table == StateTable.VALUES
+        // The two logs hash their rows later. A blob is covered by the hash of the row that references it.
+        long hash = table == StateTable.CHANGES || table == StateTable.UNDO || table == StateTable.VALUES
                 ? 0
                 : RowHash.ofRow(
                         table == StateTable.ZNODES ? znodeKeys.next(key) : RowHash.ofKey(table, key),
@@ -97,8 +99,8 @@ final class StateLoader implements StateMachine.Loader {
                 // Settings are decoded even after an error, because they contain the semantics version.
                 String problem = restore(table, key, value, hash);
                 firstError = firstError != null || problem == null ? firstError : where(table, key) + problem;
-            } else if (table == StateTable.CHANGES) {
-                digest += StateRows.hashOfBlock(key, value);
+            } else if (table == StateTable.CHANGES || table == StateTable.UNDO) {
+                digest += StateDigest.hashOf(table, key, value);
             }
         } catch (UnknownFormatException e) {
             unknown = where(table, key) + e.getMessage();
@@ -141,7 +143,8 @@ final class StateLoader implements StateMachine.Loader {
         if (inconsistency != null) {
             throw new DamagedStateException(inconsistency);
         }
-        return new StateMachine(tree, table, log, new StateRows(digest), meta.applied(), time, supportedVersion);
+        return new StateMachine(
+                tree, table, log, undo, new StateRows(digest - undo.digest()), meta.applied(), time, supportedVersion);
     }
 
     private @Nullable String restore(StateTable table, String key, byte[] value, long hash) {
@@ -165,6 +168,10 @@ final class StateLoader implements StateMachine.Loader {
                 in.requireEnd();
             }
             case CHANGES -> digest += Objects.requireNonNull(changes).restore(key, value, StateRows::hashOfChanges);
+            case UNDO -> {
+                digest += StateDigest.hashOf(table, key, value);
+                undo.restore(key, value);
+            }
             case VALUES -> {
                 if (value.length == 0) {
                     tree.values().markLost(BlobRef.ofKey(key));

@@ -29,6 +29,7 @@ import io.fluxkeeper.core.tree.EntryBlobs;
 import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.UndoLog;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.watch.ChangeLog;
@@ -60,6 +61,7 @@ public final class StateMachine {
     private ZnodeTree tree;
     private final SessionTable sessions;
     private final ChangeLog changes;
+    private final UndoLog undo;
     private final StateRows rows;
     private final int supportedVersion;
     private final Reader reader = new Reader(List.of(Identity.SUPER));
@@ -97,6 +99,7 @@ public final class StateMachine {
                 ZnodeTree.withBuiltIns(),
                 new SessionTable(initialSettings),
                 emptyLog(initialSettings),
+                new UndoLog(StateRows::hashOfUndo),
                 new StateRows(0),
                 applied,
                 0,
@@ -109,6 +112,7 @@ public final class StateMachine {
             ZnodeTree tree,
             SessionTable sessions,
             ChangeLog changes,
+            UndoLog undo,
             StateRows rows,
             Zxid applied,
             long lastTimeMillis,
@@ -116,10 +120,12 @@ public final class StateMachine {
         this.tree = tree;
         this.sessions = sessions;
         this.changes = changes;
+        this.undo = undo;
         this.rows = rows;
         this.applied = applied;
         this.lastTimeMillis = lastTimeMillis;
         this.supportedVersion = supportedVersion;
+        undo.configure(sessions.settings().undoMillis(), sessions.settings().undoBytesMax());
     }
 
     /** Applies a log entry whose checksum is not known yet. */
@@ -135,6 +141,7 @@ public final class StateMachine {
      */
     public Applied apply(Zxid zxid, ChecksummedBytes payload) {
         Invariant.check(zxid.isAfter(applied), "cannot apply %s: %s is already applied", zxid, applied);
+        Zxid before = applied;
         applied = zxid;
         if (initialRowsDue) {
             addInitialRows();
@@ -156,7 +163,9 @@ public final class StateMachine {
         } catch (MalformedBytesException e) {
             return execution(zxid, payload).refused(null, e);
         }
+        long beforeMillis = lastTimeMillis;
         advanceTime(transaction.timeMillis());
+        undo.begin(zxid, lastTimeMillis, before, beforeMillis);
         return execution(zxid, payload).run(transaction, values);
     }
 
@@ -362,13 +371,14 @@ public final class StateMachine {
 
     /** The size of the dirty rows in bytes. */
     public long dirtyBytes() {
-        return rows.bytes() + tree.dirtyBytes() + sessions.dirtyBytes();
+        return rows.bytes() + tree.dirtyBytes() + sessions.dirtyBytes() + undo.dirtyBytes();
     }
 
     /** Returns the row changes since the last call, in order, for the store. */
     public List<StateChange> takeChanges() {
         tree.flushRows(rows);
         sessions.flushReplyRows(rows);
+        undo.flushRows(rows::changed);
         return rows.takeChanges();
     }
 
@@ -398,7 +408,7 @@ public final class StateMachine {
 
     /** An order-independent digest of all rows. Equal states have equal digests. */
     public long digest() {
-        return rows.digest();
+        return rows.digest() + undo.digest();
     }
 
     public long znodeCount() {
@@ -484,6 +494,11 @@ public final class StateMachine {
         }
     }
 
+    /** The live undo log. Callers must not modify it. */
+    public UndoLog undo() {
+        return undo;
+    }
+
     /** The live change log. Callers must not modify it. */
     public ChangeLog changes() {
         return changes;
@@ -496,6 +511,7 @@ public final class StateMachine {
      */
     public void committed(Zxid zxid, long bytesKept) {
         changes.committed(zxid, bytesKept);
+        undo.committed(zxid);
     }
 
     /** Returns a loader that builds a state from a store's rows. */
@@ -664,6 +680,6 @@ public final class StateMachine {
     }
 
     private Execution execution(Zxid zxid, ChecksummedBytes payload) {
-        return new Execution(tree, sessions, changes, rows, zxid, payload, lastTimeMillis);
+        return new Execution(tree, sessions, changes, undo, rows, zxid, payload, lastTimeMillis);
     }
 }

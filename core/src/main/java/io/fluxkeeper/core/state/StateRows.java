@@ -262,6 +262,11 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return hash;
     }
 
+    /** Hashes a row of the undo log, or a record in one. */
+    static long hashOfUndo(String key, byte[] bytes, int from, int length) {
+        return RowHash.ofPart(RowHash.ofKey(StateTable.UNDO, key), bytes, from, length);
+    }
+
     /** Formats the value as 16 hexadecimal digits, so that keys sort in numeric order. */
     static String hex(long value) {
         return HEX.toHexDigits(value);
@@ -292,7 +297,8 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         changed(new StateChange(table, key, null, 0, false));
     }
 
-    private void changed(StateChange change) {
+    /** Buffers a row change whose hash is accounted for elsewhere. */
+    void changed(StateChange change) {
         changes.add(change);
         bytes += change.key().length() + change.bytes();
     }

@@ -37,7 +37,7 @@ final class StateScan {
         return new StateSlice(from, rows.takeChanges(), Map.of(), next);
     }
 
-    /** The first slice covers the whole change log, so that its blocks may leave memory from then on. */
+    /** The first slice covers the change log and the undo log, so that their blocks may leave memory from then on. */
     private StateSlice first() {
         rows.settingsAdded(state.settings(), state.lastTimeMillis());
         sessions.reportEnded(rows);
@@ -53,6 +53,7 @@ final class StateScan {
                         StateTable.CHANGES, block.key(), out -> out.writeRaw(copy, 0, copy.length), copy.length, true));
             }
         }
+        state.undo().reportRows(changes::add, stored::put);
         return new StateSlice(Position.START, changes, stored, new Position(StateTable.SESSIONS, null));
     }
 

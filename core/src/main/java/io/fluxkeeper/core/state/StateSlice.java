@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Some rows of the state in memory, for a new state file. All slices from {@link Position#START} on, together with the
  * changes made in between, give the whole state.
  *
- * @param storedBlocks the hashes of the change log blocks that are no longer in memory, by key
+ * @param storedBlocks the hashes of the change log blocks and undo blocks that are no longer in memory, by key
  * @param next where the next slice starts; null after the last one
  */
 public record StateSlice(

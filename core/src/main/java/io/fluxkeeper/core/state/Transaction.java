@@ -88,6 +88,10 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
 
         R onTruncateChangeLog(TruncateChangeLog body);
 
+        R onShrinkUndoLog(ShrinkUndoLog body);
+
+        R onReplaceUndoBlock(ReplaceUndoBlock body);
+
         R onRefusedWrite(RefusedWrite body);
 
         R onChangeSettings(ChangeSettings body);
@@ -269,6 +273,26 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         @Override
         public <R> R handledBy(Handler<R> handler) {
             return handler.onTruncateChangeLog(this);
+        }
+    }
+
+    /** Proposed by the leader when disks are full: drops most of the undo log. Requires {@link SemanticsVersion#UNDO}. */
+    public record ShrinkUndoLog() implements Body {
+        @Override
+        public <R> R handledBy(Handler<R> handler) {
+            return handler.onShrinkUndoLog(this);
+        }
+    }
+
+    /**
+     * Proposed by the leader to erase purged records, or to drop a block of which no peer has an intact copy. Requires {@link SemanticsVersion#UNDO}.
+     *
+     * @param kept the block's row without the purged records; null if the row is lost
+     */
+    public record ReplaceUndoBlock(String key, byte @Nullable [] kept) implements Body {
+        @Override
+        public <R> R handledBy(Handler<R> handler) {
+            return handler.onReplaceUndoBlock(this);
         }
     }
 

@@ -54,6 +54,8 @@ public final class TransactionCodec {
     private static final int WHEN = 12;
     private static final int TRUNCATE_CHANGE_LOG = 13;
     private static final int CLAIM = 14;
+    private static final int SHRINK_UNDO_LOG = 15;
+    private static final int REPLACE_UNDO_BLOCK = 16;
 
     /** The minimum encoded size of a setting's name and value. */
     private static final int CHANGE_BYTES_MIN = Integer.BYTES + Long.BYTES;
@@ -106,6 +108,8 @@ public final class TransactionCodec {
             return SemanticsVersion.RECIPES;
         } else if (body instanceof TruncateChangeLog) {
             return SemanticsVersion.CHANGE_LOG_TRUNCATION;
+        } else if (body instanceof Transaction.ShrinkUndoLog || body instanceof Transaction.ReplaceUndoBlock) {
+            return SemanticsVersion.UNDO;
         }
         return body instanceof ChangeSettings change ? change.semanticsVersion() : SemanticsVersion.known();
     }
@@ -177,6 +181,10 @@ public final class TransactionCodec {
             return CLAIM;
         } else if (body instanceof TruncateChangeLog) {
             return TRUNCATE_CHANGE_LOG;
+        } else if (body instanceof Transaction.ShrinkUndoLog) {
+            return SHRINK_UNDO_LOG;
+        } else if (body instanceof Transaction.ReplaceUndoBlock) {
+            return REPLACE_UNDO_BLOCK;
         }
         throw new IllegalArgumentException("cannot encode an unsupported transaction type: " + body);
     }
@@ -220,7 +228,9 @@ public final class TransactionCodec {
             out.writeString(delete.path().value()).writeLong(delete.atMillis());
         } else if (body instanceof DeleteContainer delete) {
             out.writeString(delete.path().value()).writeLong(delete.pzxid().value());
-        } else if (!(body instanceof TruncateChangeLog)) {
+        } else if (body instanceof Transaction.ReplaceUndoBlock replace) {
+            out.writeString(replace.key()).writeBytes(replace.kept());
+        } else if (!(body instanceof TruncateChangeLog || body instanceof Transaction.ShrinkUndoLog)) {
             throw new IllegalArgumentException("cannot encode an unsupported transaction type: " + body);
         }
     }
@@ -260,6 +270,8 @@ public final class TransactionCodec {
             case DELETE_EXPIRED -> new DeleteExpired(new ZnodePath(in.readString()), in.readLong());
             case DELETE_CONTAINER -> new DeleteContainer(new ZnodePath(in.readString()), new Zxid(in.readLong()));
             case TRUNCATE_CHANGE_LOG -> new TruncateChangeLog();
+            case SHRINK_UNDO_LOG -> new Transaction.ShrinkUndoLog();
+            case REPLACE_UNDO_BLOCK -> new Transaction.ReplaceUndoBlock(in.readString(), in.readNullableBytes());
             default -> throw new UnknownFormatException("transaction kind " + kind + " is unknown");
         };
     }

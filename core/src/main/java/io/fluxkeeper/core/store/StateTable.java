@@ -33,13 +33,21 @@ public enum StateTable {
      * Blobs by reference; an empty value marks a lost blob. This table is not in the state file. It is appended to
      * snapshots and backups, after the other tables.
      */
-    VALUES;
+    VALUES,
+
+    /** The rows of the undo log. It is declared last because snapshots identify a table by its ordinal. */
+    UNDO;
 
     /** The tables in a state file, in order. */
-    public static final List<StateTable> STORED = List.of(ZNODES, SESSIONS, REPLIES, ENDED, SETTINGS, CHANGES);
+    public static final List<StateTable> STORED = List.of(ZNODES, SESSIONS, REPLIES, ENDED, SETTINGS, CHANGES, UNDO);
 
     /** Replaces '/' in the stored keys of znodes. No valid path contains this character. */
     public static final char SLASH_IN_KEYS = '\u0001';
+
+    /** The table of a block that has left memory. The key of an undo block starts with "u"; that of a change log block is hexadecimal. */
+    public static StateTable ofBlock(String key) {
+        return key.startsWith("u") ? UNDO : CHANGES;
+    }
 
     /** Converts the key of a {@link StateChange} to the key that the store sorts by. */
     public String storedKey(String key) {

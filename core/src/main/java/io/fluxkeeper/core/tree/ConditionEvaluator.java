@@ -40,6 +40,14 @@ public final class ConditionEvaluator {
             return znode != null && znode.blobRef() == null && Arrays.equals(znode.data(), condition.data());
         }
 
+        @Override
+        public Boolean onUnchanged(ZnodeTree tree, Condition.Unchanged condition) {
+            Znode znode = of(tree, condition);
+            return znode != null
+                    && znode.mzxid == condition.mzxid().value()
+                    && znode.aversion() == condition.aversion();
+        }
+
         private @Nullable Znode of(ZnodeTree tree, Condition condition) {
             return tree.get(condition.path().value());
         }

@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** Plans the {@link RecipeOperation}s of one transaction. Rejection messages are replicated state, as in {@link TreePlan}. */
 final class RecipePlan {
     private static final int COUNTER_BYTES_MAX = 64;
+    private static final ZnodePath SYSTEM = ZnodePath.of("/zookeeper");
 
     private final PlanSteps steps;
     private final LockPlan locks;
     private final QueuePlan queues;
+    private @Nullable ZnodePath purged;
 
     RecipePlan(PlanSteps steps) {
         this.steps = steps;
@@ -29,6 +31,10 @@ final class RecipePlan {
 
     LockPlan locks() {
         return locks;
+    }
+
+    @Nullable ZnodePath purged() {
+        return purged;
     }
 
     @Nullable Refused plan(RecipeOperation operation) {
@@ -64,6 +70,11 @@ final class RecipePlan {
             return queues.leave(leave);
         } else if (operation instanceof RecipeOperation.Held held) {
             return check(held);
+        } else if (operation instanceof RecipeOperation.Purge purge) {
+            purged = purge.path();
+            // A purge starts the change log anew, and that log must never be empty.
+            steps.plan().replace(SYSTEM, steps.touched(steps.existing(SYSTEM)));
+            return new OperationResult.Checked();
         } else if (operation instanceof RecipeOperation.Sequence sequence) {
             Znode parent = steps.require(Acl.ADMIN, sequence.path());
             steps.plan().put(sequence.target(), parent.withCreatesAtLeast(sequence.next()));

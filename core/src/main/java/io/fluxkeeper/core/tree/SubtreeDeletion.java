@@ -11,17 +11,23 @@ import org.jspecify.annotations.Nullable;
  * requests, and the change log would have to keep every one of its changes.
  */
 final class SubtreeDeletion {
+    /** The limit on deleted data that is on the heap. Values below the size of a blob never reach it. */
+    private static final int HELD_BYTES_MAX = 4 << 20;
+
     private final TreePlan plan;
+    private final boolean boundsData;
     private final PlannedSubtrees subtrees;
     private int znodes;
     private int characters;
+    private long heldBytes;
 
     /** How many of the deleted znodes the writer is allowed to know about. */
     private int visibleCount;
 
     /** One instance serves all subtree deletions of a transaction. */
-    SubtreeDeletion(ZnodeTree tree, TreePlan plan) {
+    SubtreeDeletion(ZnodeTree tree, TreePlan plan, boolean boundsData) {
         this.plan = plan;
+        this.boundsData = boundsData;
         this.subtrees = new PlannedSubtrees(tree.scans(), plan);
     }
 
@@ -37,7 +43,7 @@ final class SubtreeDeletion {
         boolean listed = false;
         for (ZnodePath next = walk.next(); next != null; next = walk.next()) {
             String path = next.value();
-            if (!fitsInTransaction(path)) {
+            if (!fitsInTransaction(path) || boundsData && !delete.whole() && heldBytes >= HELD_BYTES_MAX) {
                 return new OperationResult.SubtreeDeleted(visibleCount - before, true);
             }
             Znode znode = plan.get(path);
@@ -57,6 +63,7 @@ final class SubtreeDeletion {
             znodes++;
             visibleCount += listed || path.equals(delete.path().value()) ? 1 : 0;
             characters += path.length();
+            heldBytes += znode.heldBytes();
         }
         return new OperationResult.SubtreeDeleted(visibleCount - before, false);
     }

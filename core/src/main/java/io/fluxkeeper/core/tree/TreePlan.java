@@ -107,6 +107,9 @@ public final class TreePlan {
     /** Whether a lock's directory goes with its last node; see {@link LockPlan#prune}. */
     private boolean prunesLocks;
 
+    /** Whether {@link SubtreeDeletion} also limits the size of the deleted data. */
+    private boolean boundsDeletedData;
+
     /** Plans this transaction's subtree deletions; null until the first one. */
     private @Nullable SubtreeDeletion subtrees;
 
@@ -137,6 +140,12 @@ public final class TreePlan {
             this.entry = entry;
             this.after = entry == null ? null : entry.znode;
         }
+    }
+
+    /** Receives the existing znodes that a plan changes. */
+    public interface Replacements {
+        /** @param after null if the znode is deleted */
+        void replaced(String path, Znode before, @Nullable Znode after);
     }
 
     /** Receives the planned changes. */
@@ -171,6 +180,12 @@ public final class TreePlan {
     /** Enforces quotas for all later operations. */
     public TreePlan withinQuotas() {
         withinQuotas = true;
+        return this;
+    }
+
+    /** Makes a subtree deletion end before the undo log would have to copy too much data in one transaction. */
+    public TreePlan boundingDeletedData(boolean enabled) {
+        boundsDeletedData = enabled;
         return this;
     }
 
@@ -305,6 +320,21 @@ public final class TreePlan {
             }
         }
         return planned.size();
+    }
+
+    /** Reports the existing znodes that this plan changes. Call before the plan is installed. */
+    public void reportReplaced(Replacements visitor) {
+        for (int i = 0; i < planned.size(); i++) {
+            Planned slot = planned.get(i);
+            if (slot.entry != null) {
+                visitor.replaced(slot.path, slot.entry.znode, slot.after);
+            }
+        }
+    }
+
+    /** The subtree whose past this transaction purges; null if there is none. */
+    public @Nullable ZnodePath purged() {
+        return recipes == null ? null : recipes.purged();
     }
 
     void forEachChanged(Visitor visitor) {
@@ -531,7 +561,7 @@ public final class TreePlan {
         if (get(path) == null) {
             return refused(ErrorCode.NO_NODE, path, path + " does not exist");
         }
-        subtrees = subtrees == null ? new SubtreeDeletion(tree, this) : subtrees;
+        subtrees = subtrees == null ? new SubtreeDeletion(tree, this, boundsDeletedData) : subtrees;
         OperationResult.SubtreeDeleted deleted = subtrees.delete(delete);
         if (deleted == null) {
             return refused(

@@ -274,6 +274,20 @@ public final class Znode {
         return new Zxid(mzxid);
     }
 
+    /** The time at which the data was last written. */
+    public long mtime() {
+        return mtime;
+    }
+
+    /** Whether both are versions of one znode, with no ACL change between them. */
+    public boolean hasCreationAndAclOf(Znode other) {
+        return czxid == other.czxid && aversion == other.aversion;
+    }
+
+    public boolean hasMzxidOf(Znode other) {
+        return mzxid == other.mzxid;
+    }
+
     public int version() {
         return version;
     }

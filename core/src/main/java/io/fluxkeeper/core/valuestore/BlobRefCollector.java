@@ -5,6 +5,7 @@ import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.undo.UndoLog;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.ChangeBlock;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class BlobRefCollector implements StateVisitor {
     public void accept(StateTable table, String key, byte[] row) {
         rowBytes += row.length;
         try {
-            collect(table, row);
+            collect(table, key, row);
         } catch (MalformedBytesException | IndexOutOfBoundsException e) {
             firstError = firstError != null
                     ? firstError
@@ -35,9 +36,11 @@ public final class BlobRefCollector implements StateVisitor {
         }
     }
 
-    private void collect(StateTable table, byte[] row) {
+    private void collect(StateTable table, String key, byte[] row) {
         if (table == StateTable.CHANGES) {
             ChangeBlock.forEachBlobRef(row, refs::add);
+        } else if (table == StateTable.UNDO) {
+            UndoLog.forEachBlobRef(key, row, refs::add);
         } else if (table == StateTable.ZNODES) {
             BlobRef name = Znode.blobRefOf(row);
             if (name != null) {

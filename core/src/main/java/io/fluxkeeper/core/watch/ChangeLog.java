@@ -196,6 +196,15 @@ public final class ChangeLog {
         evict(bytesMax, sink);
     }
 
+    /** Like {@link #append}, but drops all earlier changes. */
+    public void restart(Zxid zxid, ChecksummedBytes entry, List<Change> changes, Hash hash, Sink sink) {
+        if (newest != null && !newest.isSealed()) {
+            seal(newest);
+        }
+        append(zxid, entry, changes, hash, sink);
+        evict(0, sink);
+    }
+
     /** Drops all but the newest changes, which releases the blobs that the dropped changes reference. */
     public void truncate(Sink sink) {
         evict(bytesMax / TRUNCATED_DIVISOR, sink);
@@ -376,10 +385,14 @@ public final class ChangeLog {
         if (block.length() >= blockBytesMax()
                 || block.weight() >= bytesMax / BLOCKS_MIN
                 || block.count() >= Math.max(1, countMax / BLOCKS_MIN)) {
-            block.seal();
-            inMemory.addLast(block);
-            bytesInMemory += block.length();
+            seal(block);
         }
+    }
+
+    private void seal(ChangeBlock block) {
+        block.seal();
+        inMemory.addLast(block);
+        bytesInMemory += block.length();
     }
 
     /** Estimates the buffer size for a new block, assuming that all its transactions are as large as the given one. */

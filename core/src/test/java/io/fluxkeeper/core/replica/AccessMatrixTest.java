@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadOperation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.replica.AccessRows.Row;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.znode.Acl;
@@ -48,7 +49,7 @@ class AccessMatrixTest {
             .flatMap(one -> IntStream.of(one, Acl.ALL - one))
             .toArray();
 
-    /** Requests that no ACL governs: they name no znode, or are served only while ACLs are not enforced. */
+    /** Requests that no ACL governs: they name no znode, are for operators, or are served only while ACLs are not enforced. */
     private static final Set<Class<?>> WITHOUT_LISTS = Set.of(
             ClientRequest.Heartbeat.class,
             ClientRequest.CloseSession.class,
@@ -60,6 +61,7 @@ class AccessMatrixTest {
             ClientRequest.ListMembers.class,
             ClientRequest.ListSettings.class,
             ClientRequest.ChangeSettings.class,
+            RecipeOperation.Purge.class,
             ClientRequest.ListClients.class,
             ClientRequest.MeasurePeer.class,
             ClientRequest.MeasureLoad.class,

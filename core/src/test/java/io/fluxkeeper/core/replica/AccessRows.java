@@ -12,6 +12,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -122,6 +123,7 @@ final class AccessRows {
         condition("absent", Condition.Absent::new);
         condition("version", path -> new Condition.Version(path, 0));
         condition("czxid", path -> new Condition.Czxid(path, Zxid.ZERO));
+        condition("unchanged", path -> new Condition.Unchanged(path, Zxid.ZERO, 0));
         condition("data", path -> new Condition.Data(path, null));
         request(
                 "then",
@@ -143,6 +145,11 @@ final class AccessRows {
         read("children", READS, ReadOperation.Children::new);
         read("get the ACL", List.of(READ | ADMIN), ReadOperation.GetAcl::new);
         request("history", NONE, READS, s -> new ClientRequest.GetHistory(s.znode, null, null, 0, null, NOW));
+        request(
+                "past",
+                NONE,
+                READS,
+                s -> new ClientRequest.GetPast(s.znode, PointInTime.ofEpochMillis(0), 0, false, null, 0, null, NOW));
         request(
                 "see the use of a quota",
                 NONE,

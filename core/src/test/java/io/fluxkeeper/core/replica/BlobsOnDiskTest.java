@@ -20,6 +20,7 @@ import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -32,6 +33,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.scrub.Scrubber;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
@@ -122,6 +124,27 @@ class BlobsOnDiskTest {
         assertThat(peer.recovered.state().treeBytes()).isLessThan((long) KEPT * VALUE_BYTES);
 
         assertHas(new SinglePeerOnDisk(files.copy(), false), written);
+    }
+
+    @Test
+    void aBlobThatOnlyTheUndoLogHasSurvivesCompactionUntilThatLogDropsIt() throws IOException {
+        peer.ask(new ClientRequest.ChangeSettings(Map.of(SettingDefinition.UNDO_MILLIS, 60_000L)));
+        byte[] old = written.get("/kept-3");
+        PointInTime before = PointInTime.of(peer.recovered.state().applied());
+        overwriteAll();
+        overwriteAll();
+        peer.clean();
+
+        ServerReply past = new SinglePeerOnDisk(files.copy(), false)
+                .ask(new ClientRequest.GetPast(
+                        ZnodePath.of("/kept-3"), before, 0, false, null, 0, null, ReadStamp.NONE));
+        assertThat(((ServerReply.Past) past).entries().get(0).then().data()).isEqualTo(old);
+
+        long kept = retiredBytes();
+        peer.ask(new ClientRequest.ChangeSettings(Map.of(SettingDefinition.UNDO_MILLIS, 0L)));
+        peer.commit();
+        peer.clean();
+        assertThat(retiredBytes()).isLessThan(kept / 2);
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.core.store.StateDelta;
@@ -73,8 +74,11 @@ public final class SinglePeerOnDisk {
         this.files = files;
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", 16L);
-        EnsembleSettings founding =
-                EnsembleSettings.ofNames(settings).with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) knows)));
+        TreeMap<String, Long> raised = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) knows));
+        if (knows >= SemanticsVersion.UNDO) {
+            raised.put(SettingDefinition.UNDO_MILLIS, 0L); // so that an overwritten blob soon becomes garbage
+        }
+        EnsembleSettings founding = EnsembleSettings.ofNames(settings).with(raised);
         recovered = PeerRecovery.start(
                 files,
                 new MvStateStores(files, SELF, knows),

@@ -68,7 +68,7 @@ final class RunningDamage {
             throw new Violation(CHECKER, "a peer has restarted");
         }
         if (keepsBlocks != null && simulation.model().truncations() != truncations) {
-            throw new Violation(CHECKER, "the change log was shortened although %s had all of it", keepsBlocks.id);
+            throw new Violation(CHECKER, "a log was shortened although %s had all of it", keepsBlocks.id);
         }
         peers.forEach(this::requireIntactFile);
     }
@@ -80,7 +80,10 @@ final class RunningDamage {
         for (StateTable table : StateTable.STORED) {
             List<String> keys = states.keys(file, table);
             // Shortening the log keeps its end, which production always has in memory.
-            int count = table != StateTable.CHANGES ? keys.size() : includingBlocks ? keys.size() / 2 : 0;
+            int blocks = table == StateTable.CHANGES ? keys.size() / 2 : keys.size();
+            int count = table != StateTable.CHANGES && table != StateTable.UNDO
+                    ? keys.size()
+                    : includingBlocks ? blocks : 0;
             for (String key : keys.subList(0, count)) {
                 if (random.nextInt(3) == 0) {
                     states.flipBit(file, table, key);

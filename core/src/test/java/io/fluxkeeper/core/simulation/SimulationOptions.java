@@ -2,6 +2,7 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.session.SettingDefinition;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -128,12 +129,18 @@ record SimulationOptions(
                 random.nextInt(4) == 0);
     }
 
-    /** The ensemble's initial settings: the defaults, but often with a short change log. */
+    /** So small that a run seals and drops undo blocks. */
+    private static final long UNDO_BYTES_MAX = 16 << 10;
+
+    /** The ensemble's initial settings: the defaults, but with a small undo log and often a short change log. */
     EnsembleSettings founding(int semanticsVersion) {
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", (long) bounds.changeLogCount());
-        return EnsembleSettings.ofNames(settings)
-                .with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) semanticsVersion)));
+        Map<String, Long> raised = EnsembleSettings.ofNames(settings)
+                .with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) semanticsVersion)))
+                .byName();
+        raised.replace(SettingDefinition.UNDO_BYTES_MAX, UNDO_BYTES_MAX);
+        return EnsembleSettings.ofNames(raised);
     }
 
     /** Returns 0 for half of all seeds. */

@@ -17,6 +17,7 @@ import io.fluxkeeper.core.session.LiveSession;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.UndoLog;
 import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.watch.ChangeLog;
 import java.util.Arrays;
@@ -95,7 +96,15 @@ class InternalErrorsTest {
     }
 
     private Applied run(Zxid zxid, Transaction.Body body) {
-        return new Execution(tree, sessions, log, rows, zxid, ChecksummedBytes.of(new byte[0]), 0)
+        return new Execution(
+                        tree,
+                        sessions,
+                        log,
+                        new UndoLog(StateRows::hashOfUndo),
+                        rows,
+                        zxid,
+                        ChecksummedBytes.of(new byte[0]),
+                        0)
                 .run(StateHarness.transaction(0, body), null);
     }
 }

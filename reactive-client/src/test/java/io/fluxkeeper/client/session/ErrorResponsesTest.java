@@ -57,6 +57,7 @@ class ErrorResponsesTest {
                     TREE_FULL,
                     QUOTA_EXCEEDED,
                     READ_ONLY,
+                    PAST_INCOMPLETE,
                     SYSTEM_ERROR -> RefusedException.class;
             case BAD_ARGUMENTS, UNIMPLEMENTED, UNKNOWN_ROUTE, MALFORMED, TOO_LARGE, REPLY_TOO_LARGE, UNKNOWN_SESSION ->
                 BadRequestException.class;

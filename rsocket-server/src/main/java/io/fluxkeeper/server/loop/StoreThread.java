@@ -182,8 +182,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     /** Reads the change log rows that the replica has requested. */
     public void readChanges(ReplicaEffect.ReadChanges request) {
-        execute((inUse, ignored) -> mailbox.internal(
-                ReplicaInput.ChangesRead.of(inUse.read(StateTable.CHANGES, request.fromKey(), request.bytesMax()))));
+        execute((inUse, ignored) -> mailbox.internal(ReplicaInput.ChangesRead.of(
+                inUse.read(StateTable.ofBlock(request.fromKey()), request.fromKey(), request.bytesMax()))));
     }
 
     /**

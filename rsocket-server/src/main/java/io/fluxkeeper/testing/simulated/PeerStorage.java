@@ -127,8 +127,8 @@ final class PeerStorage implements StoragePort {
 
     @Override
     public void readChanges(ReplicaEffect.ReadChanges request) {
-        now(() -> mailbox.internal(
-                ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, request.fromKey(), request.bytesMax()))));
+        now(() -> mailbox.internal(ReplicaInput.ChangesRead.of(
+                store.read(StateTable.ofBlock(request.fromKey()), request.fromKey(), request.bytesMax()))));
     }
 
     @Override

@@ -35,7 +35,7 @@ public sealed interface ClientRequest {
      */
     <C> void handledBy(Handler<C> handler, C from);
 
-    /** A visitor for requests. A new request type does not compile until every visitor handles it. */
+    /** A visitor for requests. Reads and administrative requests each share one method. */
     interface Handler<C> {
         void onOpenSession(C from, OpenSession request);
 
@@ -366,7 +366,7 @@ public sealed interface ClientRequest {
         <R> R readBy(Reader<R> reader, int bytesMax);
     }
 
-    /** A visitor for reads. A new read type does not compile until every visitor handles it. */
+    /** A visitor for reads of the current state. */
     interface Reader<R> {
         R onGetData(GetData request, int bytesMax);
 
@@ -607,6 +607,56 @@ public sealed interface ClientRequest {
          * Passes this request to the reader as an {@link Exists} request, because a {@link Reader} sees only the
          * current state and cannot read past values.
          */
+        @Override
+        public <R> R readBy(Reader<R> reader, int bytesMax) {
+            return reader.onExists(new Exists(path, stamp), bytesMax);
+        }
+    }
+
+    /**
+     * {@code subtree.past}: reads one page of a subtree as it was, in path order. Ephemeral znodes and {@code /zookeeper}
+     * have no past. Requires {@link io.fluxkeeper.core.SemanticsVersion#UNDO}.
+     *
+     * @param path the root of the subtree, which need not exist any more
+     * @param at null to ask only how far back the subtree's past reaches
+     * @param depth the number of levels below the path to include, 0 for the znode alone; if omitted, all
+     * @param changed whether to list only the paths that have changed since, including those created since
+     * @param after the {@code next} of the previous page; null for the first page
+     * @param offset the first byte to read of each value
+     * @param length the maximum number of bytes to read of each value; if omitted, as many as fit one reply
+     */
+    record GetPast(
+            ZnodePath path,
+            @Nullable PointInTime at,
+            @Nullable Integer depth,
+            boolean changed,
+            @Nullable String after,
+            int offset,
+            @Nullable Integer length,
+            ReadStamp stamp)
+            implements ReadRequest {
+        public GetPast {
+            require(path, "path");
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
+            if (offset < 0 || length != null && length < 0 || depth != null && depth < 0) {
+                throw new IllegalArgumentException("fields 'depth', 'offset' and 'length' must be at least 0");
+            }
+            if (after != null && !path.contains(lastPathOf(after))) {
+                throw new IllegalArgumentException("field 'after' must be the 'next' of an earlier page of " + path);
+            }
+        }
+
+        /** Returns the path in a {@code next}. A slash follows the path if its descendants are to be skipped too. */
+        public static ZnodePath lastPathOf(String next) {
+            return new ZnodePath(next.length() > 1 && next.endsWith("/") ? next.substring(0, next.length() - 1) : next);
+        }
+
+        @Override
+        public ZnodePath subject() {
+            return path;
+        }
+
+        /** Passes this request to the reader as an {@link Exists} request, as {@link GetHistory} does. */
         @Override
         public <R> R readBy(Reader<R> reader, int bytesMax) {
             return reader.onExists(new Exists(path, stamp), bytesMax);

@@ -5,6 +5,7 @@ import static io.fluxkeeper.core.protocol.Fields.require;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Condition.Absent.class, name = "absent"),
     @JsonSubTypes.Type(value = Condition.Version.class, name = "version"),
     @JsonSubTypes.Type(value = Condition.Czxid.class, name = "czxid"),
-    @JsonSubTypes.Type(value = Condition.Data.class, name = "data")
+    @JsonSubTypes.Type(value = Condition.Data.class, name = "data"),
+    @JsonSubTypes.Type(value = Condition.Unchanged.class, name = "unchanged")
 })
 public sealed interface Condition {
     /** The znode that the condition tests. */
@@ -39,6 +41,11 @@ public sealed interface Condition {
         R onCzxid(C on, Czxid condition);
 
         R onData(C on, Data condition);
+
+        /** Has a default, so that visitors written for earlier releases still compile. */
+        default R onUnchanged(C on, Unchanged condition) {
+            throw new UnsupportedOperationException("this visitor does not handle the condition 'unchanged'");
+        }
     }
 
     /**
@@ -71,6 +78,14 @@ public sealed interface Condition {
      */
     static Condition data(String path, byte @Nullable [] data) {
         return new Data(ZnodePath.of(path), data);
+    }
+
+    /**
+     * True if the znode that had this stat still exists, and neither its data nor its ACL has been written since. Requires
+     * {@link io.fluxkeeper.core.SemanticsVersion#UNDO}.
+     */
+    static Condition unchanged(String path, Stat stat) {
+        return new Unchanged(ZnodePath.of(path), stat.mzxid(), stat.aversion());
     }
 
     record Exists(ZnodePath path) implements Condition {
@@ -141,6 +156,19 @@ public sealed interface Condition {
         @Override
         public <C, R> R handledBy(Handler<C, R> handler, C on) {
             return handler.onData(on, this);
+        }
+    }
+
+    record Unchanged(ZnodePath path, Zxid mzxid, Integer aversion) implements Condition {
+        public Unchanged {
+            require(path, "path");
+            require(mzxid, "mzxid");
+            require(aversion, "aversion");
+        }
+
+        @Override
+        public <C, R> R handledBy(Handler<C, R> handler, C on) {
+            return handler.onUnchanged(on, this);
         }
     }
 }

@@ -15,6 +15,7 @@ public final class ConditionCodec {
     private static final int VERSION = 3;
     private static final int CZXID = 4;
     private static final int DATA = 5;
+    private static final int UNCHANGED = 6;
 
     /** The minimum encoded size of a condition: the type tag, the path length and the path "/". */
     private static final int BYTES_MIN = 1 + 4 + 1;
@@ -45,6 +46,13 @@ public final class ConditionCodec {
             return head(out, DATA, condition).writeBytes(condition.data());
         }
 
+        @Override
+        public BinaryWriter onUnchanged(BinaryWriter out, Condition.Unchanged condition) {
+            return head(out, UNCHANGED, condition)
+                    .writeLong(condition.mzxid().value())
+                    .writeInt(condition.aversion());
+        }
+
         private BinaryWriter head(BinaryWriter out, int kind, Condition condition) {
             return out.writeByte(kind).writeString(condition.path().value());
         }
@@ -71,6 +79,7 @@ public final class ConditionCodec {
                         case VERSION -> new Condition.Version(path, in.readInt());
                         case CZXID -> new Condition.Czxid(path, new Zxid(in.readLong()));
                         case DATA -> new Condition.Data(path, in.readNullableBytes());
+                        case UNCHANGED -> new Condition.Unchanged(path, new Zxid(in.readLong()), in.readInt());
                         default ->
                             throw new UnknownFormatException(
                                     "unknown condition type " + kind + " in a conditional transaction");

@@ -93,6 +93,9 @@ public enum ErrorCode {
     QUOTA_EXCEEDED(0x347, Next.NOT_APPLIED),
     /** The connection is read-only: it accepts only local reads and watches. */
     READ_ONLY(0x348, Next.NOT_APPLIED),
+
+    /** The undo log does not hold everything that a read of the past or a revert needs. The message says what it holds. */
+    PAST_INCOMPLETE(0x349, Next.NOT_APPLIED),
     /** An internal server error occurred; nothing was applied. */
     SYSTEM_ERROR(0x350, Next.NOT_APPLIED);
 

@@ -49,6 +49,7 @@ final class RecipeArguments {
     static void checkTransaction(List<Operation> operations, @Nullable WriteStamp stamp) {
         int lockNodes = 0;
         int leaves = 0;
+        int purges = 0;
         for (int i = 0; i < operations.size(); i++) {
             if (operations.get(i) instanceof RecipeOperation recipe) {
                 if (stamp == null && recipe.needsSession()) {
@@ -57,6 +58,7 @@ final class RecipeArguments {
                 }
                 lockNodes += recipe instanceof RecipeOperation.Lock lock ? lock.permits() : 0;
                 leaves += recipe instanceof RecipeOperation.Leave ? 1 : 0;
+                purges += recipe instanceof RecipeOperation.Purge ? 1 : 0;
             }
         }
         if (lockNodes > RecipeOperation.Lock.NODES_MAX) {
@@ -65,6 +67,9 @@ final class RecipeArguments {
         }
         if (lockNodes > 1) {
             requireDistinctLocks(operations);
+        }
+        if (purges > 1) {
+            throw new IllegalArgumentException("a transaction must have at most one 'purge' operation, not " + purges);
         }
         if (leaves > 1) {
             throw new IllegalArgumentException("a transaction must have at most one 'leave' operation, not " + leaves);

@@ -46,6 +46,7 @@ public sealed interface RecipeOperation extends Operation {
                 || this instanceof Enqueue
                 || this instanceof Add
                 || this instanceof Put
+                || this instanceof Purge
                 || this instanceof Sequence);
     }
 
@@ -339,6 +340,26 @@ public sealed interface RecipeOperation extends Operation {
         @Override
         public Sequence at(ZnodePath other) {
             return new Sequence(other, next);
+        }
+
+        @Override
+        public int permission() {
+            return Acl.ADMIN;
+        }
+    }
+
+    /**
+     * Erases the past of a subtree, including the versions that this transaction replaces, and empties the change log. Once access
+     * control is in use, only operators may do this.
+     */
+    record Purge(ZnodePath path) implements RecipeOperation {
+        public Purge {
+            require(path, "path");
+        }
+
+        @Override
+        public Purge at(ZnodePath other) {
+            return new Purge(other);
         }
 
         @Override

@@ -30,6 +30,7 @@ final class RecipeOperationCodec {
     private static final int ADD = 17;
     private static final int PUT = 18;
     private static final int SEQUENCE = 19;
+    private static final int PURGE = 20;
 
     // A value is encoded as its index in these lists.
     private static final List<LockKind> KINDS = List.of(LockKind.EXCLUSIVE, LockKind.SHARED, LockKind.PERMIT);
@@ -67,6 +68,8 @@ final class RecipeOperationCodec {
             head(out, PUT, put).writeBytes(put.data());
         } else if (operation instanceof RecipeOperation.Sequence sequence) {
             head(out, SEQUENCE, sequence).writeInt(sequence.next());
+        } else if (operation instanceof RecipeOperation.Purge) {
+            head(out, PURGE, operation);
         } else {
             head(out, ADD, operation).writeLong(((Add) operation).amount());
         }
@@ -102,6 +105,7 @@ final class RecipeOperationCodec {
             case LEAVE -> new Leave(readPath(in), token(in), claims(in));
             case PUT -> new RecipeOperation.Put(readPath(in), in.readNullableBytes());
             case SEQUENCE -> new RecipeOperation.Sequence(readPath(in), in.readInt());
+            case PURGE -> new RecipeOperation.Purge(readPath(in));
             case ADD -> new Add(readPath(in), in.readLong());
             default -> throw new UnknownFormatException("operation kind " + kind + " is unknown");
         };

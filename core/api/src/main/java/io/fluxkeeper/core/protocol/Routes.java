@@ -71,6 +71,8 @@ public final class Routes {
             response("znode.list", ClientRequest.ListChildren.class, ServerReply.Listed.class);
     public static final Route<ClientRequest.GetHistory, ServerReply.History> ZNODE_HISTORY =
             response("znode.history", ClientRequest.GetHistory.class, ServerReply.History.class);
+    public static final Route<ClientRequest.GetPast, ServerReply.Past> SUBTREE_PAST =
+            response("subtree.past", ClientRequest.GetPast.class, ServerReply.Past.class);
     public static final Route<ClientRequest.Sync, ServerReply.Synced> ZNODE_SYNC =
             response("znode.sync", ClientRequest.Sync.class, ServerReply.Synced.class);
     public static final Route<ClientRequest.GetAcl, ServerReply.Access> ACL_GET =
@@ -133,6 +135,7 @@ public final class Routes {
             ZNODE_MULTI_READ,
             ZNODE_LIST,
             ZNODE_HISTORY,
+            SUBTREE_PAST,
             ACL_GET,
             ACL_SET,
             SUBTREE_DELETE,

@@ -195,6 +195,65 @@ public sealed interface ServerReply {
     }
 
     /**
+     * One page of a subtree's past. A page covers a bounded part of the tree, so it may be empty although more follow.
+     *
+     * @param at the point to pass for the next page. It is a zxid if the request named a time after the last transaction
+     * @param next the value to pass as {@code after} to get the next page; null on the last page
+     * @param missing if changes were requested and the path's parent does not exist now, its first missing ancestor
+     */
+    record Past(
+            Zxid zxid,
+            PointInTime at,
+            List<PastEntry> entries,
+            @Nullable String next,
+            Reach reach,
+            @Nullable ZnodePath missing)
+            implements ServerReply {
+        /** The approximate size in JSON of an entry without its path, ACLs and data. */
+        private static final int ENTRY_BYTES = 800;
+
+        private static final int ACL_ENTRY_BYTES = 64;
+
+        @Override
+        public long readBytes() {
+            return entries.stream().mapToLong(Past::bytesOf).sum();
+        }
+
+        /** The approximate size of one entry in a reply. */
+        public static long bytesOf(PastEntry entry) {
+            return ENTRY_BYTES
+                    + entry.path().value().length()
+                    + bytesOf(entry.then())
+                    + bytesOf(entry.now())
+                    + bytesOfAcl(entry.lastAcl());
+        }
+
+        private static long bytesOf(@Nullable PastZnode znode) {
+            byte[] data = znode == null ? null : znode.data();
+            return (data == null ? 0 : data.length) + (znode == null ? 0 : bytesOfAcl(znode.acl()));
+        }
+
+        private static long bytesOfAcl(@Nullable List<Acl> acl) {
+            return acl == null
+                    ? 0
+                    : acl.stream()
+                            .mapToLong(entry ->
+                                    ACL_ENTRY_BYTES + entry.identity().id().length())
+                            .sum();
+        }
+    }
+
+    /**
+     * How far back the past of a subtree reaches.
+     *
+     * @param zxid the earliest zxid at which it can be read
+     * @param timeMillis the earliest time at which it can be read
+     * @param limitedBy the path at or below which older versions were dropped early or purged, so that other paths may reach
+     *     further back; null if no path reaches further
+     */
+    record Reach(Zxid zxid, long timeMillis, @Nullable ZnodePath limitedBy) {}
+
+    /**
      * @param paths the sorted paths of the ephemeral znodes
      * @param more whether more paths follow
      */

@@ -68,6 +68,7 @@ class ApiCodecTest {
                                 Condition.absent("/a"),
                                 Condition.version("/a", 7),
                                 Condition.czxid("/a", ZXID),
+                                Condition.unchanged("/a", STAT),
                                 Condition.data("/a", DATA),
                                 Condition.data("/a", null)),
                         List.of(new Operation.Create("/m", DATA, CreateMode.EPHEMERAL, ACL)),
@@ -118,6 +119,9 @@ class ApiCodecTest {
                 new ClientRequest.Unpin(Long.MAX_VALUE),
                 new ClientRequest.GetHistory(PATH, null, null, 0, null, ReadStamp.NONE),
                 new ClientRequest.GetHistory(PATH, ZXID, 10, 5, 100, FRESH),
+                new ClientRequest.GetPast(PATH, null, null, false, null, 0, null, ReadStamp.NONE),
+                new ClientRequest.GetPast(PATH, PointInTime.of(ZXID), 2, true, PATH + "/", 5, 100, FRESH),
+                new ClientRequest.GetPast(PATH, PointInTime.ofEpochMillis(Long.MAX_VALUE), 0, false, null, 0, 0, FRESH),
                 new ClientRequest.ListOwned(PATH, FRESH),
                 new ClientRequest.ListOwned(null, FRESH),
                 new ClientRequest.Exists(PATH, new ReadStamp(SESSION, 9, ZXID, true)),
@@ -150,6 +154,7 @@ class ApiCodecTest {
                                         PATH, "e", ZXID, RecipeOperation.Disposition.FAIL, 0L, 0L, "why"),
                                 new RecipeOperation.Leave(PATH, ZXID, List.of(new ClaimId("e", ZXID))),
                                 new RecipeOperation.Sequence(PATH, 7),
+                                new RecipeOperation.Purge(PATH),
                                 new RecipeOperation.Add(PATH, Long.MIN_VALUE),
                                 new RecipeOperation.Put(PATH, DATA),
                                 new RecipeOperation.Put(PATH, null)),
@@ -216,6 +221,22 @@ class ApiCodecTest {
                 new ServerReply.Listed(
                         ZXID, List.of(new ListedChild("a", DATA, STAT), new ListedChild("b", null, null)), true, STAT),
                 new ServerReply.Unpinned(ZXID),
+                new ServerReply.Past(
+                        ZXID,
+                        PointInTime.of(ZXID),
+                        List.of(
+                                PastEntry.unknown(PATH, PastEntry.Status.DENIED),
+                                new PastEntry(
+                                        PATH,
+                                        PastEntry.Status.KNOWN,
+                                        new PastZnode(STAT, DATA, ACL, true, null, 3),
+                                        new PastZnode(STAT, null, null, false, 9L, 0),
+                                        true,
+                                        true,
+                                        ACL)),
+                        PATH + "/",
+                        new ServerReply.Reach(ZXID, 7, PATH),
+                        PATH),
                 new ServerReply.History(
                         ZXID,
                         List.of(
@@ -527,8 +548,8 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put
-            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put
+            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put, purge
+            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put, purge
             {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: required field 'path' is missing
             {"operations":[{"path":"/","op":"create"}]} | BAD_ARGUMENTS | operations[0]: cannot create the root znode /: it always exists
             {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; valid fields: path, version
@@ -546,7 +567,7 @@ class ApiCodecTest {
             {}                                        | BAD_ARGUMENTS | a transaction must have exactly one of the fields 'operations' and 'when'
             {"when":[],"operations":[]}               | BAD_ARGUMENTS | a transaction must have exactly one of the fields 'operations' and 'when'
             {"operations":[],"then":[]}               | BAD_ARGUMENTS | a transaction with the field 'then' or 'otherwise' must also have the field 'when'
-            {"when":[{"path":"/a"}]}                  | MALFORMED     | field 'when[0].is' is missing; valid values: exists, absent, version, czxid, data
+            {"when":[{"path":"/a"}]}                  | MALFORMED     | field 'when[0].is' is missing; valid values: exists, absent, version, czxid, data, unchanged
             {"when":[{"is":"version","path":"/a"}]}   | BAD_ARGUMENTS | when[0]: required field 'version' is missing
             {"when":[{"is":"version","path":"/a","version":-1}]} | BAD_ARGUMENTS | when[0]: the znode version in a condition must be 0 or more, not -1
             {"operations":[],"stamp":{}}              | MALFORMED     | unknown field "stamp"; valid fields: operations, otherwise, then, when
@@ -572,6 +593,9 @@ class ApiCodecTest {
             Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 0
             Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 10001
             GetHistory | {"path":"/a","limit":1001}                    | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 1000, not 1001
+            GetPast    | {"path":"/a","at":{}}                         | BAD_ARGUMENTS | at: a point in time must have exactly one of 'zxid' and 'timeMillis'
+            GetPast    | {"path":"/a","depth":-1}                      | BAD_ARGUMENTS | fields 'depth', 'offset' and 'length' must be at least 0
+            GetPast    | {"path":"/a","after":"/b"}                    | BAD_ARGUMENTS | field 'after' must be the 'next' of an earlier page of /a
             GetHistory | {"path":"/a","offset":-1}                     | BAD_ARGUMENTS | fields 'offset' and 'length' must be at least 0
             ListChildren | {"path":"/a","limit":0}                     | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 0
             MultiRead   | {"reads":[]}                                 | BAD_ARGUMENTS | a multi-read must have 1 to 1000 reads, not 0

@@ -68,6 +68,7 @@ class CompactCodecTest {
                         Routes.SESSION_OPEN,
                         Routes.SESSION_ZNODES,
                         Routes.ZNODE_HISTORY,
+                        Routes.SUBTREE_PAST,
                         Routes.AUTHENTICATE,
                         Routes.WHO_AM_I,
                         Routes.ENSEMBLE_STATUS,
@@ -244,6 +245,7 @@ class CompactCodecTest {
                 "10",
                 "0000000000000009 00000001 00000001 62 000000000000000a");
         assertOperation(new RecipeOperation.Sequence(A, 7), "13", "00000007");
+        assertOperation(new RecipeOperation.Purge(A), "14", "");
         assertOperation(new RecipeOperation.Add(A, -2L), "11", "fffffffffffffffe");
         assertOperation(new RecipeOperation.Put(A, new byte[] {7}), "12", "00000001 07");
         assertForm(

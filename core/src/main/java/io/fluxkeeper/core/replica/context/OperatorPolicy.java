@@ -45,6 +45,9 @@ public final class OperatorPolicy {
          * every znode and an operator token, so adding one would bypass all ACLs.
          */
         CHANGE_MEMBERS("change the ensemble's members", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
+        /** A purge destroys the past of znodes regardless of their ACLs. */
+        PURGE("purge the past", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
+
         CHANGE_SETTINGS("change settings", Reserved.ONCE_CLOSED),
         TRANSFER_LEADERSHIP("hand over leadership", Reserved.ONCE_CLOSED),
         LIST_CLIENTS("list clients", Reserved.ONCE_CLOSED),

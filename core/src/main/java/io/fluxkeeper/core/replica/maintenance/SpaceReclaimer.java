@@ -6,11 +6,14 @@ import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.store.StateTable;
+import java.util.List;
 
 /**
  * On the leader, ensures that deletes free disk space while the disks are full. A delete alone frees nothing, because
  * the change log still keeps the deleted znode's value on disk. Normally new writes push old changes out of the change
- * log, but full disks reject those writes. The leader therefore proposes truncating the change log.
+ * log, but full disks reject those writes. The leader therefore proposes truncating the change log,
+ * and shrinking the undo log, which keeps such values too.
  */
 public final class SpaceReclaimer implements ReplicaProcessor {
 
@@ -26,6 +29,9 @@ public final class SpaceReclaimer implements ReplicaProcessor {
      * truncation gets its own checkpoint.
      */
     private static final int INTERVAL_MILLIS = 12_000;
+
+    /** The most lost undo blocks that are given up at a time. */
+    private static final int DROPPED_BLOCKS_MAX = 1_024;
 
     private final ReplicaContext context;
     private final LeaderSequencer sequencer;
@@ -50,19 +56,38 @@ public final class SpaceReclaimer implements ReplicaProcessor {
             pending = TRUNCATIONS;
         }
         if (pending > 0 && context.tick >= dueTick && truncateChangeLog()) {
+            if (context.state.undo().canShrink()) {
+                propose(new Transaction.ShrinkUndoLog());
+            }
             pending--;
             dueTick = context.tick + context.ticksOf(INTERVAL_MILLIS);
         }
     }
 
-    /** Proposes to drop all but the newest changes. Returns false if this peer cannot propose that now. */
-    public boolean truncateChangeLog() {
-        if (context.state.semanticsVersion() < SemanticsVersion.CHANGE_LOG_TRUNCATION
-                || !sequencer.isOpen(context.state)
-                || !context.broadcast.hasDiskReserve()) {
+    /** Proposes to drop blocks of which no peer has an intact copy. Returns false if this peer cannot propose that now. */
+    public boolean giveUp(List<String> blocks) {
+        boolean proposed =
+                blocks.stream().anyMatch(key -> StateTable.ofBlock(key) == StateTable.CHANGES) && truncateChangeLog();
+        for (String key : blocks.stream()
+                .filter(context.state.undo()::has)
+                .limit(DROPPED_BLOCKS_MAX)
+                .toList()) {
+            proposed |= propose(new Transaction.ReplaceUndoBlock(key, null));
+        }
+        return proposed;
+    }
+
+    private boolean truncateChangeLog() {
+        return context.state.semanticsVersion() >= SemanticsVersion.CHANGE_LOG_TRUNCATION
+                && propose(new Transaction.TruncateChangeLog());
+    }
+
+    /** Proposes a transaction that may use the disk's reserve. Returns false if this peer cannot propose it now. */
+    boolean propose(Transaction.Body body) {
+        if (!sequencer.isOpen(context.state) || !context.broadcast.hasDiskReserve()) {
             return false;
         }
-        EncodedTransaction encoded = EncodedTransaction.of(context.ownOrigin(), new Transaction.TruncateChangeLog());
+        EncodedTransaction encoded = EncodedTransaction.of(context.ownOrigin(), body);
         return sequencer.propose(encoded, context.nowMillis, context.state, context.effects) != null;
     }
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Routes change log rows from the store to the component that requested them. The server completes these reads in
- * order. Watches and history reads each have at most one read in flight.
+ * Routes blocks of the change log and the undo log from the store to the component that requested them. The server completes these reads in
+ * order. Watches, history reads, reads of the past and purges each have at most one read in flight.
  */
 public final class ChangeLogReads {
     private final Consumer<ReplicaEffect> out;

@@ -53,6 +53,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     private final ResponseBudget responseBudget;
     private final PinnedListings pins;
     private final HistoryReads history;
+    private final PastReads past;
     private final ReadSource<Caller> source = new NativeSource();
     private final WaitingReads waiting = new WaitingReads();
     private final Map<Long, AwaitingReadIndex> awaitingReadIndex = new LinkedHashMap<>();
@@ -71,10 +72,15 @@ public final class ReadProcessor implements ReplicaProcessor {
         this.responseBudget = responseBudget;
         this.pins = new PinnedListings(context);
         this.history = new HistoryReads(context, responseBudget, changeLogReads);
+        this.past = new PastReads(context, responseBudget, changeLogReads);
     }
 
     public int size() {
-        return waiting.size() + awaitingReadIndex.size() + responseBudget.size() + history.size();
+        return waiting.size()
+                + awaitingReadIndex.size()
+                + responseBudget.size()
+                + history.turns.size()
+                + past.turns.size();
     }
 
     /** On the leader: the number of read index requests that wait for a quorum. */
@@ -82,14 +88,15 @@ public final class ReadProcessor implements ReplicaProcessor {
         return requesters.size();
     }
 
-    /** Whether a history read is waiting for the next batch. */
+    /** Whether a read of the history or the past is waiting for the next batch. */
     public boolean hasMoreToDo() {
-        return history.hasMoreToDo();
+        return history.hasMoreToDo() || past.hasMoreToDo();
     }
 
     @Override
     public void endOfBatch() {
         history.serveNext();
+        past.serveNext();
     }
 
     /** This peer's pinned listings. */
@@ -171,7 +178,8 @@ public final class ReadProcessor implements ReplicaProcessor {
         // Drop all of the connection's waiting reads. The server stops counting their memory when the connection
         // closes, so keeping them would use memory that no budget covers.
         waiting.connectionClosed(connection);
-        history.connectionClosed(connection);
+        history.turns.connectionClosed(connection);
+        past.turns.connectionClosed(connection);
         if (awaitingByConnection.remove(connection) != null) {
             awaitingReadIndex.values().removeIf(read -> read.from().connection() == connection);
         }
@@ -288,7 +296,8 @@ public final class ReadProcessor implements ReplicaProcessor {
         int held = waiting.sizeOf(connection)
                 + awaitingByConnection.getOrDefault(connection, 0)
                 + responseBudget.sizeOf(connection)
-                + history.sizeOf(connection);
+                + history.turns.sizeOf(connection)
+                + past.turns.sizeOf(connection);
         return FairShare.admits(context.config.bounds().waitingReadsMax(), size(), held, 1);
     }
 
@@ -370,8 +379,17 @@ public final class ReadProcessor implements ReplicaProcessor {
 
         @Override
         public @Nullable ServerReply history(Caller from, ClientRequest.GetHistory request) {
+            return enqueue(history.turns, from, request);
+        }
+
+        @Override
+        public @Nullable ServerReply past(Caller from, ClientRequest.GetPast request) {
+            return enqueue(past.turns, from, request);
+        }
+
+        private <Q extends ReadRequest> @Nullable ServerReply enqueue(ReadTurns<Q> turns, Caller from, Q request) {
             if (mayWait(from.connection())) {
-                history.add(from, request);
+                turns.add(from, request);
             } else {
                 tooBusy(from.handle());
             }

@@ -22,4 +22,9 @@ public interface ReadSource<C> {
     default @Nullable ServerReply history(C client, ClientRequest.GetHistory request) {
         throw new IllegalStateException("this protocol has no history reads");
     }
+
+    /** Reads a subtree's past. Returns null if the source sends the reply itself. */
+    default @Nullable ServerReply past(C client, ClientRequest.GetPast request) {
+        throw new IllegalStateException("this protocol has no reads of the past");
+    }
 }

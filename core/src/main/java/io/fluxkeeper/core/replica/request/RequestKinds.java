@@ -32,7 +32,8 @@ public final class RequestKinds {
             read(Routes.ZNODE_SYNC, DecodedCost::none, ReplyEstimate::never, ReadSource::current),
             read(Routes.ACL_GET, DecodedCost::none, ReplyEstimate::ofGetAcl, ReadSource::current),
             read(Routes.SESSION_ZNODES, DecodedCost::none, ReplyEstimate::ofListOwned, ReadSource::current),
-            // A history read waits for the response budget later, when its scan is due.
+            // These two wait for the response budget later, when their scans are due.
+            read(Routes.SUBTREE_PAST, DecodedCost::none, ReplyEstimate::never, ReadSource::past),
             read(Routes.ZNODE_HISTORY, DecodedCost::none, ReplyEstimate::never, ReadSource::history),
             unaudited(Routes.SESSION_HEARTBEAT, DecodedCost::none),
             unaudited(Routes.ZNODE_UNPIN, DecodedCost::none),

@@ -1,6 +1,8 @@
 package io.fluxkeeper.core.replica.write;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
@@ -18,8 +20,12 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
         return operation.handledBy(INSTANCE, version);
     }
 
-    /** Returns an error message if the given semantics version does not support conditional writes; otherwise null. */
-    static @Nullable String checkWhenSupported(int version) {
+    /** Returns an error message if the given semantics version does not support the conditions; otherwise null. */
+    static @Nullable String checkSupported(ClientRequest.When request, int version) {
+        if (version < SemanticsVersion.UNDO
+                && request.when().stream().anyMatch(Condition.Unchanged.class::isInstance)) {
+            return check("the condition 'unchanged'", SemanticsVersion.UNDO, version);
+        }
         return check("a conditional write", SemanticsVersion.CONDITIONS, version);
     }
 

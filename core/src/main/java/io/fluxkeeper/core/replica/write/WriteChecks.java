@@ -72,7 +72,7 @@ public final class WriteChecks {
 
     /** Validates both branches of a conditional write. An invalid branch is rejected even if it would not run. */
     @Nullable WriteRejection check(ClientRequest.When request) {
-        String unsupported = FeatureChecks.checkWhenSupported(state.semanticsVersion());
+        String unsupported = FeatureChecks.checkSupported(request, state.semanticsVersion());
         if (unsupported != null) {
             return new WriteRejection(
                     ErrorCode.UNIMPLEMENTED, request.when().get(0).path().value(), unsupported);
@@ -97,7 +97,10 @@ public final class WriteChecks {
         }
         if (operation instanceof RecipeOperation recipe) {
             String invalid = RecipeChecks.violation(recipe);
-            return invalid == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, invalid);
+            if (invalid != null) {
+                return new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, invalid);
+            }
+            return recipe instanceof RecipeOperation.Purge ? check(Action.PURGE, path) : null;
         }
         Action action = SystemZnodeChecks.actionOf(operation, state, identities);
         WriteRejection denied = action == null ? null : check(action, path);

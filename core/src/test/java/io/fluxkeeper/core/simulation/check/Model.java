@@ -249,7 +249,9 @@ public final class Model {
             expired += took ? 1 : 0;
             return new Executed(entry, transaction, null, took, null, false, false, takeEvents(zxid));
         }
-        if (body instanceof Transaction.TruncateChangeLog) {
+        if (body instanceof Transaction.TruncateChangeLog
+                || body instanceof Transaction.ShrinkUndoLog
+                || body instanceof Transaction.ReplaceUndoBlock) {
             truncations++;
             return new Executed(entry, transaction, null, true, null, false, false, List.of());
         }

@@ -73,7 +73,7 @@ final class RepairMutants {
                             "rewrite: a block without any copy is awaited for ever",
                             IN_PLACE,
                             "replica/RewriteProcessor",
-                            "missingBlocks > 0 &&",
+                            "!missingBlocks.isEmpty() &&",
                             "false &&")
                     .whereRunningPeersAreDamaged(false));
 

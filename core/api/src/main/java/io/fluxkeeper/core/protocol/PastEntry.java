@@ -1,0 +1,76 @@
+package io.fluxkeeper.core.protocol;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known about one path at a {@link PointInTime}, in the result of {@code subtree.past}.
+ *
+ * @param then the znode at that time; null if it did not exist, or if the status is not {@code KNOWN}
+ * @param now the current znode, without its data; null if it does not exist, or if changes were not requested
+ * @param sameData whether {@code then} and {@code now} both exist and have equal data
+ * @param admin whether the client has had the ADMIN permission at this path ever since that time
+ * @param lastAcl the ACL that the znode in {@code then} had when it was deleted; null if the znode was open to all by then,
+ *     or still exists
+ */
+public record PastEntry(
+        ZnodePath path,
+        Status status,
+        @Nullable PastZnode then,
+        @Nullable PastZnode now,
+        boolean sameData,
+        boolean admin,
+        @Nullable List<Acl> lastAcl) {
+    /** Whether the entry describes its znode. */
+    public enum Status {
+        KNOWN,
+        /** The client may not read this path now, or was not allowed to at some time since. Its descendants are omitted. */
+        DENIED,
+        /** The znode existed, but that version is not kept: it was one of very many brief ones, or its data is damaged. */
+        NOT_KEPT
+    }
+
+    /** Returns an entry that has only a path. */
+    public static PastEntry unknown(ZnodePath path, Status status) {
+        return new PastEntry(path, status, null, null, false, false, null);
+    }
+
+    /** Whether the znode's existence, data, ACL or kind is different now. Requires that changes were requested. */
+    public boolean differs() {
+        return then == null
+                || now == null
+                || !sameData
+                || !then.hasKindOf(now)
+                || !Objects.equals(then.acl(), now.acl());
+    }
+
+    /** Returns a copy with another path, and another znode as {@code then}. */
+    public PastEntry with(ZnodePath otherPath, @Nullable PastZnode otherThen) {
+        return new PastEntry(otherPath, status, otherThen, now, sameData, admin, lastAcl);
+    }
+
+    /** Returns the error for a caller that needs this znode's past; null if the status is {@code KNOWN}. */
+    public ServerReply.@Nullable Refused failure(Zxid applied) {
+        return switch (status) {
+            case KNOWN -> null;
+            case DENIED ->
+                ServerReply.Refused.at(
+                        applied,
+                        ErrorCode.NO_AUTH,
+                        path.value(),
+                        "permission denied: the ACL of " + path
+                                + " does not grant READ, or did not at some time since then");
+            case NOT_KEPT ->
+                ServerReply.Refused.at(
+                        applied,
+                        ErrorCode.PAST_INCOMPLETE,
+                        path.value(),
+                        "the value that " + path + " had then is not kept. Of a znode that changes many times a second,"
+                                + " the value at each full minute is kept: choose such a time, or a path without this znode");
+        };
+    }
+}

@@ -1,0 +1,60 @@
+package io.fluxkeeper.core.revert;
+
+import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastZnode;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the ACL of a reverted znode, so that the revert gives nobody a permission that was taken away. */
+final class RestoredAcl {
+    private static final List<Acl> OPEN = List.of(Acl.OPEN);
+
+    private RestoredAcl() {}
+
+    /**
+     * Returns the strictest of the ACLs that the path had then, had when the znode was deleted, and has now.
+     *
+     * @param then the znode to restore
+     * @return null if each of them grants something that another does not
+     */
+    static @Nullable List<Acl> strictest(PastEntry entry, PastZnode then) {
+        PastZnode now = entry.now();
+        List<List<Acl>> all =
+                List.of(explicit(then.acl()), explicit(now == null ? null : now.acl()), explicit(entry.lastAcl()));
+        return all.stream()
+                .filter(acl -> all.stream().allMatch(other -> isWithin(acl, other)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the ACL with an explicit entry for a znode that is open to all. */
+    static List<Acl> explicit(@Nullable List<Acl> acl) {
+        return acl == null || acl.isEmpty() ? OPEN : acl;
+    }
+
+    /** The inverse of {@link #explicit}. */
+    static @Nullable List<Acl> forRequest(List<Acl> acl) {
+        return acl.equals(OPEN) ? null : acl;
+    }
+
+    /** Whether the ACL has password digests, which a client without the ADMIN permission sees only masked. */
+    static boolean hasDigests(List<Acl> acl) {
+        return acl.stream().anyMatch(entry -> entry.identity().scheme().equals("digest"));
+    }
+
+    private static boolean isWithin(List<Acl> acl, List<Acl> other) {
+        return acl.stream().allMatch(entry -> (entry.permissions() & ~granted(other, entry.identity())) == 0);
+    }
+
+    private static int granted(List<Acl> acl, Identity identity) {
+        int permissions = 0;
+        for (Acl entry : acl) {
+            if (entry.identity().equals(identity) || entry.identity().equals(Identity.ANYONE)) {
+                permissions |= entry.permissions();
+            }
+        }
+        return permissions;
+    }
+}

@@ -1,0 +1,116 @@
+package io.fluxkeeper.core.replica.read;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.session.SettingDefinition;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
+import io.fluxkeeper.core.undo.PastReader;
+import io.fluxkeeper.core.undo.PastScan;
+import io.fluxkeeper.core.undo.UndoBlock;
+import io.fluxkeeper.core.undo.UndoLog;
+import org.jspecify.annotations.Nullable;
+
+/** Schedules reads of the past. One {@link PastScan} runs at a time, and reads one undo block per batch. */
+final class PastReads {
+    final ReadTurns<ClientRequest.GetPast> turns;
+    private final ReplicaContext context;
+    private final ChangeLogReads store;
+    private @Nullable Running running;
+    private boolean loading;
+
+    /** A scan, and the state and identities that it was started with. */
+    private record Running(long connection, PastScan scan, UndoLog log, PastReader reader) {}
+
+    PastReads(ReplicaContext context, ResponseBudget responseBudget, ChangeLogReads store) {
+        this.context = context;
+        this.turns = new ReadTurns<>(context, responseBudget);
+        this.store = store;
+    }
+
+    boolean hasMoreToDo() {
+        return !loading && (running != null || turns.hasReady());
+    }
+
+    void serveNext() {
+        if (!hasMoreToDo()) {
+            return;
+        }
+        Running scanning = running;
+        running = null;
+        long connection = scanning == null ? turns.nextTurn() : scanning.connection();
+        ReadTurns.Pending<ClientRequest.GetPast> read = turns.current(connection, PastReads::zxidOf);
+        if (read == null) {
+            return;
+        }
+        StateMachine state = context.state;
+        if (!state.undo().isEnabled()) {
+            turns.answer(connection, whyDisabled(state));
+            return;
+        }
+        PastReader reader =
+                new PastReader(EffectiveIdentities.of(read.from().identities(), state.tree()), state.enforcesAcls());
+        if (scanning == null
+                || !scanning.log().equals(state.undo())
+                || !scanning.reader().equals(reader)
+                || scanning.scan().isOutdated()) {
+            PastScan scan = new PastScan(
+                    state.undo(), state.tree(), read.request(), reader, state.applied(), state.lastTimeMillis());
+            scanning = new Running(connection, scan, state.undo(), reader);
+        }
+        step(scanning);
+    }
+
+    private static @Nullable Zxid zxidOf(ClientRequest.GetPast request) {
+        PointInTime at = request.at();
+        return at == null ? null : at.zxid();
+    }
+
+    private static ServerReply whyDisabled(StateMachine state) {
+        int version = state.semanticsVersion();
+        return version < SemanticsVersion.UNDO
+                ? ServerReply.Refused.of(
+                        state.applied(),
+                        ErrorCode.UNIMPLEMENTED,
+                        "reading the past requires semantics version " + SemanticsVersion.UNDO
+                                + ", but this ensemble is at version " + version)
+                : ServerReply.Refused.of(
+                        state.applied(),
+                        ErrorCode.PAST_INCOMPLETE,
+                        "this ensemble keeps no past, because its setting " + SettingDefinition.UNDO_MILLIS + " is 0");
+    }
+
+    private void step(Running scanning) {
+        UndoBlock block = scanning.scan().nextBlock();
+        if (block == null) {
+            int replyBytesMax = context.config.bounds().replyBytesMax();
+            turns.answer(scanning.connection(), scanning.scan().finish(context.state.applied(), replyBytesMax));
+            return;
+        }
+        running = scanning;
+        byte[] row = block.bytes();
+        if (row == null) {
+            loading = true;
+            store.read(block.key(), 1, rows -> loaded(scanning, block.key(), rows.get(block.key())));
+        } else {
+            scanning.scan().read(row);
+        }
+    }
+
+    private void loaded(Running scanning, String key, byte @Nullable [] row) {
+        loading = false;
+        if (row != null) {
+            scanning.scan().read(row);
+        } else if (scanning.log().equals(context.state.undo())
+                && scanning.log().has(key)
+                && turns.sizeOf(scanning.connection()) > 0) {
+            running = null;
+            turns.failToRead(scanning.connection(), "undo log");
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records what the undo log has dropped. A horizon is the newest transaction whose record may be missing, for all paths or for those
+ * of a {@link Labels label}. The past of those paths is complete from that transaction on.
+ */
+final class Horizons extends SmallRow {
+    static final String KEY = "horizons";
+
+    /** Beyond this many, the two most similar labels are merged, which may shorten the past of paths between them. */
+    static final int LABELS_MAX = 256;
+
+    /** @param purged whether an operator wants the older records erased */
+    private record Horizon(Moment moment, boolean purged) {
+        Horizon merge(Horizon other) {
+            return new Horizon(Moment.later(moment, other.moment), purged || other.purged);
+        }
+    }
+
+    private final TreeMap<String, Horizon> byLabel = new TreeMap<>();
+    private Moment all;
+
+    /** The first transaction from which timestamps have never gone back. */
+    private Moment steadyFrom;
+
+    /** The time up to which records have expired. */
+    private long expiredMillis;
+
+    /** @param before the last transaction that the log does not cover */
+    Horizons(UndoLog.Hash hashes, long before, Moment first, long expiredMillis) {
+        super(KEY, hashes);
+        this.all = new Moment(before, first.timeMillis());
+        this.steadyFrom = first;
+        this.expiredMillis = expiredMillis;
+        changed();
+    }
+
+    Horizons(UndoLog.Hash hashes, BinaryReader in) {
+        super(KEY, hashes);
+        all = Moment.read(in);
+        steadyFrom = Moment.read(in);
+        expiredMillis = in.readLong();
+        while (in.remaining() > 0) {
+            byLabel.put(in.readString(), new Horizon(Moment.read(in), in.readBoolean()));
+        }
+    }
+
+    @Override
+    void writeTo(BinaryWriter out) {
+        steadyFrom.writeTo(all.writeTo(out)).writeLong(expiredMillis);
+        byLabel.forEach((label, horizon) ->
+                horizon.moment.writeTo(out.writeString(label)).writeBoolean(horizon.purged));
+    }
+
+    Moment steadyFrom() {
+        return steadyFrom;
+    }
+
+    void clockWentBack(Moment transaction) {
+        steadyFrom = transaction;
+        changed();
+    }
+
+    long expiredMillis() {
+        return expiredMillis;
+    }
+
+    void expiredUpTo(long timeMillis) {
+        expiredMillis = timeMillis;
+        changed();
+    }
+
+    void raiseAll(Moment moment) {
+        all = Moment.later(all, moment);
+        byLabel.values().removeIf(horizon -> horizon.moment.zxid() <= all.zxid());
+        changed();
+    }
+
+    void raise(String label, Moment moment, boolean purged) {
+        byLabel.merge(label, new Horizon(moment, purged), Horizon::merge);
+        if (byLabel.size() > LABELS_MAX) {
+            mergeMostSimilar();
+        }
+        changed();
+    }
+
+    private void mergeMostSimilar() {
+        String prefix = "";
+        String previous = "";
+        for (String label : byLabel.keySet()) {
+            int common = Labels.commonLength(previous, label);
+            prefix = common > prefix.length() ? label.substring(0, common) : prefix;
+            previous = label;
+        }
+        Map<String, Horizon> similar = byLabel.subMap(prefix, prefix + Character.MAX_VALUE);
+        Horizon merged = similar.values().stream().reduce(Horizon::merge).orElseThrow();
+        similar.clear();
+        byLabel.put(prefix, merged);
+    }
+
+    /** The horizon of some paths, and the directory that it belongs to; null for the horizon of all paths. */
+    record Limit(Moment moment, @Nullable String directory) {}
+
+    /** Returns the latest horizon of the paths whose labels pass the test. */
+    Limit of(Predicate<String> labels) {
+        Limit latest = new Limit(all, null);
+        for (Map.Entry<String, Horizon> entry : byLabel.entrySet()) {
+            Moment moment = entry.getValue().moment;
+            if (moment.zxid() > latest.moment.zxid() && labels.test(entry.getKey())) {
+                latest = new Limit(moment, Labels.directoryOf(entry.getKey()));
+            }
+        }
+        return latest;
+    }
+
+    /** The zxid of each purge, by label. */
+    Map<String, Long> purges() {
+        Map<String, Long> purges = new TreeMap<>();
+        byLabel.forEach((label, horizon) -> {
+            if (horizon.purged) {
+                purges.put(label, horizon.moment.zxid());
+            }
+        });
+        return purges;
+    }
+}

@@ -1,0 +1,115 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.store.StateTable;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A label describes a set of paths: those of one depth that start with the same text. It is a prefix of their sort keys. A sort
+ * key is a digit for the depth, the path with U+0001 for each slash, and U+0000. Since no key is a prefix of another, a whole key is
+ * the label of one path.
+ */
+final class Labels {
+    /** Takes the place of the digit in a label that covers all depths. */
+    private static final char ANY_DEPTH = '*';
+
+    /** Deeper paths share this depth's digit. */
+    private static final int DEPTH_MAX = 8;
+
+    /** Bounds the heap that the label of a block takes. */
+    private static final int LENGTH_MAX = 128;
+
+    static final char SLASH = StateTable.SLASH_IN_KEYS;
+    private static final char END = '\0';
+
+    private Labels() {}
+
+    /** Returns the most specific label that a block with this path can have. */
+    static String of(String path) {
+        String key = sortKey(path);
+        return key.length() > LENGTH_MAX ? key.substring(0, LENGTH_MAX) : key;
+    }
+
+    private static String sortKey(String path) {
+        return (char) ('0' + Math.min(depthOf(path), DEPTH_MAX)) + keyOf(path) + END;
+    }
+
+    /** Returns the labels that cover exactly a subtree. */
+    static List<String> ofSubtree(String top) {
+        return top.length() == 1
+                ? List.of(ANY_DEPTH + keyOf(top))
+                : List.of(ANY_DEPTH + keyOf(top) + END, ANY_DEPTH + keyOf(top) + SLASH);
+    }
+
+    /** Returns a string that sorts in path order. */
+    static String keyOf(String path) {
+        return path.replace('/', SLASH);
+    }
+
+    static String pathOf(String key) {
+        return key.replace(SLASH, '/');
+    }
+
+    /** The depth of a path; 0 for the root. */
+    static int depthOf(String path) {
+        int depth = 0;
+        for (int i = path.length() > 1 ? 0 : -1; i >= 0; i = path.indexOf('/', i + 1)) {
+            depth++;
+        }
+        return depth;
+    }
+
+    /** The text with which the {@link #keyOf keys} of all of the label's paths start. */
+    static String prefixOf(String label) {
+        return label.substring(1, label.length() - (isOnePath(label) ? 1 : 0));
+    }
+
+    private static boolean isOnePath(String label) {
+        return label.charAt(label.length() - 1) == END;
+    }
+
+    /** The deepest path whose subtree contains all of the label's paths. */
+    static String directoryOf(String label) {
+        String prefix = prefixOf(label);
+        int end = isOnePath(label) ? prefix.length() : prefix.lastIndexOf(SLASH);
+        return end <= 0 ? "/" : pathOf(prefix.substring(0, end));
+    }
+
+    /** Whether the label's paths include this one. */
+    static boolean includesPath(String label, String path) {
+        return includes(label, sortKey(path));
+    }
+
+    /** Whether the label's paths include all paths of the other label. */
+    static boolean includes(String label, String other) {
+        return (label.charAt(0) == ANY_DEPTH || label.charAt(0) == other.charAt(0))
+                && label.regionMatches(1, other, 1, label.length() - 1);
+    }
+
+    /** Whether some path can have both labels. */
+    static boolean overlap(String first, String second) {
+        char depth = first.charAt(0);
+        return (depth == ANY_DEPTH || second.charAt(0) == ANY_DEPTH || depth == second.charAt(0))
+                && first.regionMatches(1, second, 1, Math.min(first.length(), second.length()) - 1);
+    }
+
+    /** Returns a test for the labels that can have a path at most {@code depth} levels below {@code top}. */
+    static Predicate<String> touching(String top, int depth) {
+        int first = Math.min(depthOf(top), DEPTH_MAX);
+        long last = (long) depthOf(top) + depth;
+        List<String> subtree = depth == 0 ? List.of(sortKey(top)) : ofSubtree(top);
+        return label -> {
+            int digit = label.charAt(0) - '0';
+            return (label.charAt(0) == ANY_DEPTH || digit >= first && digit <= last)
+                    && subtree.stream().anyMatch(part -> overlap(part, label));
+        };
+    }
+
+    static int commonLength(String first, String second) {
+        int length = 0;
+        while (length < first.length() && length < second.length() && first.charAt(length) == second.charAt(length)) {
+            length++;
+        }
+        return length;
+    }
+}

@@ -1,0 +1,23 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client that reads the past.
+ *
+ * @param identities its identities that are still valid
+ */
+public record PastReader(List<Identity> identities, boolean aclsEnforced) {
+    boolean may(int permission, Znode znode) {
+        return allows(permission, znode.acl());
+    }
+
+    boolean allows(int permission, @Nullable List<Acl> acl) {
+        return AccessRules.allow(acl, permission, identities, aclsEnforced);
+    }
+}

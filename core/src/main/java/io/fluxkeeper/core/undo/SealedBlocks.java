@@ -1,0 +1,134 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.store.StateChange;
+import io.fluxkeeper.core.store.StateTable;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The index of the undo log's blocks, and the changes to their rows that the store has yet to get. */
+final class SealedBlocks {
+    /** The limit on blocks and their directories together, which bounds the heap of this index. */
+    static final int ENTRIES_MAX = 16_384;
+
+    private final UndoLog.Hash hashes;
+    private final TreeMap<String, UndoBlock> byKey = new TreeMap<>();
+    private final SubtreeShares shares = new SubtreeShares();
+
+    /** The blocks whose rows are in memory, in key order. */
+    private final Set<UndoBlock> inMemory = new LinkedHashSet<>();
+
+    private final Map<String, StateChange> unflushed = new LinkedHashMap<>();
+    private long unflushedBytes;
+    private long hash;
+
+    SealedBlocks(UndoLog.Hash hashes) {
+        this.hashes = hashes;
+    }
+
+    /** Adds a block that the transaction has sealed. */
+    void add(long zxid, byte[] row) {
+        String first = UndoBlock.keyOf(zxid, 0);
+        // A dropped block's key may be used again: the store has not seen it, because the transaction is still running.
+        String key = UndoBlock.keyOf(
+                zxid,
+                byKey.tailMap(first).isEmpty()
+                        ? 0
+                        : byKey.lastEntry().getValue().number() + 1);
+        UndoBlock block = restore(key, row);
+        block.bytes = row;
+        inMemory.add(block);
+        unflushed.put(key, rowOf(block, row));
+        unflushedBytes += row.length;
+    }
+
+    static StateChange rowOf(UndoBlock block, byte[] row) {
+        return new StateChange(StateTable.UNDO, block.key(), out -> out.writeRaw(row, 0, row.length), row.length, true);
+    }
+
+    UndoBlock restore(String key, byte[] row) {
+        UndoBlock block = new UndoBlock(key, row, hashes);
+        byKey.put(key, block);
+        shares.add(block);
+        hash += block.hash;
+        return block;
+    }
+
+    void remove(UndoBlock block) {
+        String key = block.key();
+        byKey.remove(key);
+        shares.remove(block);
+        inMemory.remove(block);
+        hash -= block.hash;
+        StateChange added = unflushed.remove(key);
+        if (added == null) {
+            unflushed.put(key, new StateChange(StateTable.UNDO, key, null, 0, false));
+        } else {
+            unflushedBytes -= added.bytes();
+        }
+    }
+
+    /** Removes the matching blocks, and returns them. */
+    List<UndoBlock> removeIf(Predicate<UndoBlock> unwanted) {
+        List<UndoBlock> removed = byKey.values().stream().filter(unwanted).toList();
+        removed.forEach(this::remove);
+        return removed;
+    }
+
+    /** Returns the block to drop next if the blocks exceed this weight or are too many; otherwise null. */
+    @Nullable UndoBlock excess(long weightMax) {
+        boolean full = shares.weight() > weightMax || byKey.size() + shares.directories() > ENTRIES_MAX;
+        return full && !byKey.isEmpty() ? shares.victim() : null;
+    }
+
+    @Nullable UndoBlock get(String key) {
+        return byKey.get(key);
+    }
+
+    /** Returns a view of the blocks whose keys follow this one, in key order. */
+    Collection<UndoBlock> after(String key) {
+        return byKey.tailMap(key, false).values();
+    }
+
+    /** The key of the newest block; empty if there is none. */
+    String lastKey() {
+        return byKey.isEmpty() ? "" : byKey.lastKey();
+    }
+
+    long weight() {
+        return shares.weight();
+    }
+
+    long hash() {
+        return hash;
+    }
+
+    long unflushedBytes() {
+        return unflushedBytes;
+    }
+
+    void flush(Consumer<StateChange> rows) {
+        unflushed.values().forEach(rows);
+        unflushed.clear();
+        unflushedBytes = 0;
+    }
+
+    /** Frees the rows that a checkpoint at this zxid has. */
+    void committed(long zxid) {
+        for (Iterator<UndoBlock> oldest = inMemory.iterator(); oldest.hasNext(); oldest.remove()) {
+            UndoBlock block = oldest.next();
+            if (block.sealedBy() > zxid) {
+                return;
+            }
+            block.bytes = null;
+        }
+    }
+}

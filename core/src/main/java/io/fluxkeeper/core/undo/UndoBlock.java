@@ -1,0 +1,98 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable row of the undo log: a {@link Labels label}, and records whose paths have that label. */
+public final class UndoBlock {
+    static final String KEY_PREFIX = "u";
+
+    private final long sealedBy;
+    private final int number;
+    final String label;
+    final long firstZxid;
+    final Moment last;
+
+    /** The size of the row and of the blobs that it keeps on disk. */
+    final long weight;
+
+    final long hash;
+
+    /** The row; null once a checkpoint has it. */
+    byte @Nullable [] bytes;
+
+    /**
+     * Describes a row.
+     *
+     * @throws MalformedBytesException if the row is not a block with at least one record
+     */
+    UndoBlock(String key, byte[] row, UndoLog.Hash hashes) {
+        if (key.length() != keyOf(0, 0).length()) {
+            throw new MalformedBytesException("the key of an undo block has the wrong length");
+        }
+        sealedBy = HexFormat.fromHexDigitsToLong(key, 1, 17);
+        number = HexFormat.fromHexDigits(key, 17, key.length());
+        label = new BinaryReader(row).readString();
+        long first = Long.MAX_VALUE;
+        Moment newest = null;
+        long blobBytes = 0;
+        for (UndoRecords records = recordsOf(row); records.next(); ) {
+            first = Math.min(first, records.replaced().zxid());
+            newest = newest == null ? records.replaced() : Moment.later(newest, records.replaced());
+            blobBytes += records.blobBytes();
+        }
+        if (newest == null || label.isEmpty()) {
+            throw new MalformedBytesException("an undo block has no records or no label");
+        }
+        firstZxid = first;
+        last = newest;
+        weight = row.length + blobBytes;
+        hash = hashes.of(key, row, 0, row.length);
+    }
+
+    /** Keys sort in the order in which blocks are sealed. The number counts the blocks of one transaction. */
+    static String keyOf(long sealedBy, int number) {
+        return KEY_PREFIX
+                + HexFormat.of().toHexDigits(sealedBy)
+                + HexFormat.of().toHexDigits(number);
+    }
+
+    /** Returns a writer for a row, to which the caller adds the records. */
+    static BinaryWriter begin(String label, int recordBytes) {
+        return new BinaryWriter(Integer.BYTES + BinaryWriter.utf8Length(label) + recordBytes).writeString(label);
+    }
+
+    static UndoRecords recordsOf(byte[] row) {
+        BinaryReader in = new BinaryReader(row);
+        in.skip(in.readInt());
+        return new UndoRecords(row, in.position(), row.length);
+    }
+
+    /** The key of the row in the store. */
+    public String key() {
+        return keyOf(sealedBy, number);
+    }
+
+    /** Returns the row; null if only the store has it. */
+    public byte @Nullable [] bytes() {
+        return bytes;
+    }
+
+    int number() {
+        return number;
+    }
+
+    long sealedBy() {
+        return sealedBy;
+    }
+
+    /** Orders blocks by their newest record. */
+    static int compareAge(UndoBlock first, UndoBlock second) {
+        int order = Long.compare(first.last.zxid(), second.last.zxid());
+        order = order != 0 ? order : Long.compare(first.sealedBy, second.sealedBy);
+        return order != 0 ? order : Integer.compare(first.number, second.number);
+    }
+}

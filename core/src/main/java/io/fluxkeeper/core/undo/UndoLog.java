@@ -1,0 +1,304 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.store.StateChange;
+import io.fluxkeeper.core.tree.TreePlan;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The znodes that transactions have replaced or deleted. This is replicated state: its rows depend only on the transactions and the
+ * settings. The heap holds the newest records and an index; the other records are only in the store.
+ * {@code core/docs/internals/undo.md} has the design.
+ */
+public final class UndoLog implements TreePlan.Replacements {
+    /**
+     * The most bytes of data that one transaction copies from the heap into records. Only large values that were imported or
+     * written by an old release can reach it, since other large values are blobs.
+     */
+    static final long COPIED_BYTES_MAX = 8 << 20;
+
+    /** How far expiry advances in one minute at most, so that a clock that jumps ahead does not empty the log at once. */
+    static final long EXPIRY_STEP_MILLIS = 3_600_000;
+
+    /** {@link #shrink} leaves the log's limit divided by this number. */
+    private static final int SHRUNK_DIVISOR = 128;
+
+    private static final String SYSTEM = "/zookeeper";
+
+    /** Hashes a byte range of a row. */
+    public interface Hash {
+        long of(String key, byte[] bytes, int from, int length);
+    }
+
+    private final Hash hashes;
+    final OpenRecords open;
+    final SealedBlocks blocks;
+    private final BriefVersions brief;
+    private final Consumer<byte[]> seal = this::addBlock;
+
+    /** Null until the first transaction that the log covers. */
+    @Nullable Horizons horizons;
+
+    private long retentionMillis;
+    private long bytesMax;
+    private long zxid;
+    private long timeMillis;
+    private long copiedBytes;
+
+    public UndoLog(Hash hashes) {
+        this.hashes = hashes;
+        open = new OpenRecords(hashes);
+        blocks = new SealedBlocks(hashes);
+        brief = new BriefVersions(hashes);
+    }
+
+    /** Whether a path is at or below {@code /zookeeper}, where nothing is recorded: users, members and quotas must not come back. */
+    static boolean isSystem(String path) {
+        return path.startsWith(SYSTEM) && (path.length() == SYSTEM.length() || path.charAt(SYSTEM.length()) == '/');
+    }
+
+    /** Sets the limits of a log that was loaded from the store. */
+    public void configure(long retention, long weightMax) {
+        retentionMillis = retention;
+        bytesMax = weightMax;
+    }
+
+    /** Applies the limits that the current transaction has set. */
+    public void reconfigure(long retention, long weightMax) {
+        boolean wasEnabled = isEnabled();
+        boolean otherRetention = retention != retentionMillis;
+        configure(retention, weightMax);
+        Horizons dropped = horizons;
+        if (dropped != null && otherRetention) {
+            expire(dropped, retention == 0 ? Long.MAX_VALUE : timeMillis - retention);
+            dropped.expiredUpTo(timeMillis - retention);
+            if (!wasEnabled) {
+                dropped.raiseAll(now()); // nothing was recorded while the log was off
+            }
+        }
+        fitInto(bytesMax);
+    }
+
+    public boolean isEnabled() {
+        return retentionMillis > 0;
+    }
+
+    /**
+     * Starts a transaction.
+     *
+     * @param before the previous transaction
+     * @param beforeMillis the previous transaction's timestamp
+     */
+    public void begin(Zxid transaction, long millis, Zxid before, long beforeMillis) {
+        zxid = transaction.value();
+        timeMillis = millis;
+        copiedBytes = 0;
+        Horizons dropped = horizons;
+        if (dropped == null && isEnabled()) {
+            dropped = new Horizons(hashes, before.value(), now(), millis - retentionMillis);
+            horizons = dropped;
+        } else if (dropped == null) {
+            return;
+        } else if (millis < beforeMillis) {
+            dropped.clockWentBack(now());
+        }
+        if (brief.advance(millis) && isEnabled()) {
+            expire(dropped, Math.min(millis - retentionMillis, dropped.expiredMillis() + EXPIRY_STEP_MILLIS));
+        }
+    }
+
+    private Moment now() {
+        return new Moment(zxid, timeMillis);
+    }
+
+    private void expire(Horizons dropped, long upToMillis) {
+        blocks.removeIf(block -> block.last.timeMillis() <= upToMillis).forEach(block -> dropped.raiseAll(block.last));
+        Moment newest = open.removeIf(record -> record.replaced().timeMillis() <= upToMillis);
+        if (newest != null) {
+            dropped.raiseAll(newest);
+        }
+        dropped.expiredUpTo(upToMillis);
+    }
+
+    /** Records a znode, unless it is ephemeral or only its children change. A created znode needs no record: its czxid tells. */
+    @Override
+    public void replaced(String path, Znode before, @Nullable Znode after) {
+        Horizons dropped = horizons;
+        if (dropped == null || !isEnabled() || before.isEphemeral() || isSystem(path)) {
+            return;
+        }
+        if (after != null
+                && before.hasCreationAndAclOf(after)
+                && (before.hasMzxidOf(after) || !brief.admit(path, before, timeMillis))) {
+            return;
+        }
+        copiedBytes += before.heldBytes();
+        if (copiedBytes > COPIED_BYTES_MAX
+                && copiedBytes > before.heldBytes()
+                && before.heldBytes() >= BlobRef.LENGTH_MIN) {
+            dropped.raise(Labels.of(path), now(), false);
+            return;
+        }
+        open.add(now(), path, before);
+        fitInto(bytesMax);
+    }
+
+    private void addBlock(byte[] row) {
+        blocks.add(zxid, row);
+    }
+
+    private void fitInto(long weightMax) {
+        if (horizons == null) {
+            return;
+        }
+        open.sealIfFull(weightMax, seal);
+        for (UndoBlock victim; (victim = blocks.excess(weightMax - open.weight())) != null; ) {
+            drop(victim);
+        }
+    }
+
+    private void drop(UndoBlock block) {
+        blocks.remove(block);
+        Objects.requireNonNull(horizons).raise(block.label, block.last, false);
+    }
+
+    /** Whether {@link #shrink} would free anything. */
+    public boolean canShrink() {
+        return weight() > bytesMax / SHRUNK_DIVISOR;
+    }
+
+    /** Drops the past of the subtrees that take the most room, which releases their blobs. */
+    public void shrink() {
+        fitInto(bytesMax / SHRUNK_DIVISOR);
+    }
+
+    /**
+     * Makes a subtree's past unreadable, and erases the records that can be erased without reading the store. {@link PurgeScan}
+     * finds the others.
+     */
+    public void purge(ZnodePath top) {
+        Horizons dropped = horizons;
+        if (dropped == null) {
+            return;
+        }
+        for (String label : Labels.ofSubtree(top.value())) {
+            open.removeIf(record -> Labels.includesPath(label, record.path()));
+            blocks.removeIf(block -> Labels.includes(label, block.label));
+            dropped.raise(label, now(), true);
+        }
+    }
+
+    /**
+     * Replaces a block, unless it has been dropped already.
+     *
+     * @param kept the row without its purged records; null if the row is lost
+     */
+    public void replace(String key, byte @Nullable [] kept) {
+        UndoBlock block = blocks.get(key);
+        if (block != null && kept == null) {
+            drop(block);
+        } else if (block != null && kept != null) {
+            blocks.remove(block);
+            if (UndoBlock.recordsOf(kept).next()) {
+                addBlock(kept);
+            }
+        }
+    }
+
+    /** Whether the block with this key is part of the log. */
+    public boolean has(String key) {
+        return blocks.get(key) != null;
+    }
+
+    /** The size of all records, and of the blobs that they keep on disk. */
+    public long weight() {
+        return open.weight() + blocks.weight();
+    }
+
+    /** The log's share of the state's digest. */
+    public long digest() {
+        return horizons == null ? 0 : horizons.hash() + brief.hash() + open.hash() + blocks.hash();
+    }
+
+    /** The size of the blocks that {@link #flushRows} would report. */
+    public long dirtyBytes() {
+        return blocks.unflushedBytes();
+    }
+
+    /** Reports the rows that have changed since the last call. */
+    public void flushRows(Consumer<StateChange> rows) {
+        if (horizons != null) {
+            horizons.flush(rows);
+            brief.flush(rows);
+            open.flush(rows);
+            blocks.flush(rows);
+        }
+    }
+
+    /**
+     * Reports all rows, for a new state file.
+     *
+     * @param stored receives the key and hash of each row that is not in memory
+     */
+    public void reportRows(Consumer<StateChange> rows, ObjLongConsumer<String> stored) {
+        if (horizons == null) {
+            return;
+        }
+        List.of(horizons.row(), brief.row(), open.row()).forEach(rows);
+        for (UndoBlock block : blocks.after("")) {
+            byte[] bytes = block.bytes;
+            if (bytes == null) {
+                stored.accept(block.key(), block.hash);
+            } else {
+                rows.accept(SealedBlocks.rowOf(block, bytes));
+            }
+        }
+    }
+
+    /** Notes that the store can supply every row up to this transaction. */
+    public void committed(Zxid stored) {
+        blocks.committed(stored.value());
+    }
+
+    /**
+     * Adds a row loaded from the store.
+     *
+     * @throws MalformedBytesException if the row is invalid
+     */
+    public void restore(String key, byte[] row) {
+        switch (key) {
+            case Horizons.KEY -> horizons = new Horizons(hashes, new BinaryReader(row));
+            case BriefVersions.KEY -> brief.restore(new BinaryReader(row));
+            case OpenRecords.KEY -> open.restore(row);
+            default -> blocks.restore(key, row);
+        }
+    }
+
+    /** A stored row's share of the digest. */
+    public static long hashOf(String key, byte[] row, Hash hashes) {
+        return key.equals(OpenRecords.KEY) ? OpenRecords.hashOf(row, hashes) : hashes.of(key, row, 0, row.length);
+    }
+
+    /** Visits the blob references in a stored row. */
+    public static void forEachBlobRef(String key, byte[] row, Consumer<BlobRef> refs) {
+        if (key.equals(Horizons.KEY) || key.equals(BriefVersions.KEY)) {
+            return;
+        }
+        UndoRecords records =
+                key.equals(OpenRecords.KEY) ? new UndoRecords(row, 0, row.length) : UndoBlock.recordsOf(row);
+        while (records.next()) {
+            BlobRef ref = records.blobBytes() == 0 ? null : records.znode().blobRef();
+            if (ref != null) {
+                refs.accept(ref);
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.tree.Znode;
+import java.util.Arrays;
+
+/** A cursor over encoded undo records. A record is a znode, its path, and the transaction that replaced or deleted it. */
+final class UndoRecords {
+    private final byte[] bytes;
+    private final BinaryReader in;
+    private int from;
+    private int znodeAt;
+    private int blobBytes;
+    private Moment replaced = new Moment(0, 0);
+    private String path = "";
+
+    UndoRecords(byte[] bytes, int from, int to) {
+        this.bytes = bytes;
+        this.in = new BinaryReader(bytes, from, to - from);
+    }
+
+    static void write(BinaryWriter out, Moment replaced, String path, Znode znode) {
+        int start = out.size();
+        replaced.writeTo(out.writeInt(0)).writeInt(blobBytesOf(znode)).writeString(path);
+        znode.writeTo(out);
+        out.setInt(start, out.size() - start - Integer.BYTES);
+    }
+
+    static int blobBytesOf(Znode znode) {
+        return znode.blobRef() == null ? 0 : znode.dataLength();
+    }
+
+    /**
+     * Moves to the next record, and returns false at the end.
+     *
+     * @throws MalformedBytesException if the bytes are not a record
+     */
+    boolean next() {
+        if (in.remaining() == 0) {
+            return false;
+        }
+        from = in.position();
+        int end = in.readCount(1) + in.position();
+        replaced = Moment.read(in);
+        blobBytes = in.readInt();
+        path = in.readString();
+        znodeAt = in.position();
+        in.skip(end - znodeAt);
+        return true;
+    }
+
+    Moment replaced() {
+        return replaced;
+    }
+
+    String path() {
+        return path;
+    }
+
+    Znode znode() {
+        return Znode.decode(Arrays.copyOfRange(bytes, znodeAt, in.position()));
+    }
+
+    /** The offset of the record. */
+    int from() {
+        return from;
+    }
+
+    int length() {
+        return in.position() - from;
+    }
+
+    /** The size of the blob that the record keeps on disk; 0 if it has none. */
+    int blobBytes() {
+        return blobBytes;
+    }
+}
