@@ -3,12 +3,15 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StatusRequest;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -43,6 +46,20 @@ public final class FluxkeeperAdmin {
     public Mono<Void> deleteQuota(String path) {
         return root.checked(() -> session.inOrder(
                 root.resolve(path), new QuotaZnodes(client.withoutRoot(), root.resolve(path)).delete()));
+    }
+
+    /**
+     * Erases the past of a subtree for good, for example after a secret has leaked. Current values stay, so replace or delete the secret
+     * first. This also empties the change log, so every znode's {@link ZnodeHandle#history} starts anew, and watches that lag behind are
+     * reset. Once access control is in use, only operators may purge.
+     *
+     * @return the zxid from which the subtree has a past again
+     */
+    public Mono<Zxid> purge(String path) {
+        return root.checked(() -> client.withoutRoot()
+                .raw()
+                .multi(List.of(new RecipeOperation.Purge(root.resolve(path))))
+                .map(ServerReply.MultiDone::zxid));
     }
 
     /** The connected peer's view of itself and the ensemble. */

@@ -11,12 +11,14 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -88,6 +90,26 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      */
     public ZnodeHandle at(String path) {
         return new ZnodeHandle(this, ZnodePath.of(path), Freshness.local());
+    }
+
+    /** Returns the tree as it was at a time on the leader's clock, to read it or to revert a subtree to it. */
+    public PastTree asOf(Instant time) {
+        return asOf(PointInTime.ofEpochMillis(time.toEpochMilli()));
+    }
+
+    /** Like {@link #asOf(Instant)}, for the moment just after a transaction. */
+    public PastTree asOf(Zxid zxid) {
+        return asOf(PointInTime.of(zxid));
+    }
+
+    /** Like {@link #asOf(Instant)}, for a time or a zxid. */
+    public PastTree asOf(PointInTime point) {
+        return new PastTree(this, session, root, point);
+    }
+
+    /** Reads how far back the past of a subtree reaches. The path need not exist. */
+    public Mono<ServerReply.Reach> pastReach(String path) {
+        return root.checked(() -> new PastPages(session, root.resolve(path)).reach());
     }
 
     /** Returns the operations that manage the ensemble. */

@@ -3,6 +3,7 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
@@ -74,6 +75,12 @@ record RootPath(ZnodePath top) {
             return (T) new ServerReply.Chosen(chosen.zxid(), chosen.held(), results(chosen.results()));
         } else if (answer instanceof OperationResult.Created created) {
             return (T) new OperationResult.Created(relative(created.path()), created.stat());
+        } else if (answer instanceof PastEntry entry) {
+            return (T) entry.with(relative(entry.path()), entry.then());
+        } else if (answer instanceof ServerReply.Reach reach) {
+            ZnodePath limitedBy = reach.limitedBy();
+            return (T) new ServerReply.Reach(
+                    reach.zxid(), reach.timeMillis(), limitedBy == null ? null : relative(limitedBy));
         } else if (answer instanceof TreeEvent.OfZnode event) {
             return (T) event(event);
         }

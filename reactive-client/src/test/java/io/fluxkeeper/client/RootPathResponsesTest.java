@@ -6,6 +6,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
@@ -66,6 +67,7 @@ class RootPathResponsesTest {
     private static final List<Class<?>> NEVER_RETURNED = List.of(
             ServerReply.Refused.class, // becomes an exception
             ServerReply.Owned.class, // its paths are emitted one by one
+            ServerReply.Past.class, // its entries are emitted one by one
             ServerReply.Counted.class, // this and the following are only sent to ZooKeeper clients
             ServerReply.Paths.class,
             ServerReply.StreamedNames.class,
@@ -92,6 +94,18 @@ class RootPathResponsesTest {
         assertThat(new RootPath(ZnodePath.of("/app")).relative(absolute).toIterable())
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactlyElementsOf(responsesWith(ZnodePath.of("/a")));
+    }
+
+    @Test
+    void pathsInThePastBecomeRelative() {
+        ZnodePath path = ZnodePath.of("/app/a");
+        Flux<Object> absolute =
+                Flux.just(PastEntry.unknown(path, PastEntry.Status.DENIED), new ServerReply.Reach(ZXID, 5, path));
+
+        assertThat(new RootPath(ZnodePath.of("/app")).relative(absolute).toIterable())
+                .containsExactly(
+                        PastEntry.unknown(ZnodePath.of("/a"), PastEntry.Status.DENIED),
+                        new ServerReply.Reach(ZXID, 5, ZnodePath.of("/a")));
     }
 
     @Test

@@ -1,0 +1,172 @@
+package io.fluxkeeper.server.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.server.EmbeddedEnsemble;
+import io.fluxkeeper.server.FluxkeeperServer;
+import io.fluxkeeper.server.RestoredPeers;
+import io.fluxkeeper.server.SinglePeerEnsemble;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.tool.Tools;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.publisher.Flux;
+
+/**
+ * The past and every revert equal a naive model's, after restarts, snapshot transfers and a restore. {@code -Dundo.seeds=100} runs more
+ * seeds, and {@code -Dundo.seed=N} runs one.
+ */
+@Tag("slow")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class UndoModelTest {
+    private static final Duration SOON = SinglePeerEnsemble.SOON;
+    private static final int ROUNDS = 4;
+    private static final int STEPS = 60;
+
+    /** The least that is allowed, so that blocks are sealed and dropped. */
+    private static final long UNDO_BYTES = 64 << 10;
+
+    @TempDir
+    private Path directory;
+
+    private final List<FluxkeeperClient> clients = new ArrayList<>();
+
+    static LongStream seeds() {
+        Long only = Long.getLong("undo.seed");
+        return only == null ? LongStream.rangeClosed(1, Long.getLong("undo.seeds", 2)) : LongStream.of(only);
+    }
+
+    @ParameterizedTest(name = "-Dundo.seed={0}")
+    @MethodSource("seeds")
+    void everySubtreeAtEveryRetainedTimeEqualsTheModel(long seed) throws Exception {
+        RandomChanges changes = new RandomChanges(seed);
+        try {
+            inEnsemble(changes, seed % 2 == 0 ? "multi-paxos" : "zab");
+            afterRestore(changes);
+        } catch (AssertionError failure) {
+            throw new AssertionError("-Dundo.seed=" + seed + " repeats this: " + failure.getMessage(), failure);
+        }
+        assertThat(changes.outcomes)
+                .containsKeys(
+                        "CREATE", "DELETE", "read by zxid", "read by time", "NO_AUTH", "NO_NODE", "PAST_INCOMPLETE");
+    }
+
+    private FluxkeeperClient connect(String addresses, boolean anna) {
+        FluxkeeperClientBuilder builder =
+                FluxkeeperClient.builder().addresses(addresses).sessionTimeout(SOON);
+        clients.add((anna ? builder.authenticate("digest", "anna:secret") : builder)
+                .connect()
+                .block(SOON));
+        return clients.get(clients.size() - 1);
+    }
+
+    private void closeClients() {
+        Flux.fromIterable(clients).flatMap(FluxkeeperClient::close).blockLast(SOON);
+        clients.clear();
+    }
+
+    private void inEnsemble(RandomChanges changes, String consensus) throws Exception {
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
+                        3,
+                        peer -> peer.set(ConfigKey.CONSENSUS, consensus)
+                                .set(ConfigKey.ADMIN, "127.0.0.1:0")
+                                .set(ConfigKey.HISTORY_ENTRIES_KEPT, "10")
+                                .set(ConfigKey.COMMIT_INTERVAL, "100ms"))
+                .block(SOON);
+        try {
+            ensemble.ready().block(SOON);
+            FluxkeeperClient anna = connect(
+                    ensemble.addresses().stream().map(HostPort::toString).collect(Collectors.joining(",")), true);
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> anna.pastReach("/").block(SOON) != null);
+            anna.admin()
+                    .changeSettings(Map.of("undoBytesMax", UNDO_BYTES, "containerCheckMillis", 86_400_000L))
+                    .block(SOON);
+            for (int round = 0; round < ROUNDS; round++) {
+                PeerId absent = ensemble.peers().get(round % 3);
+                (round % 2 == 0 ? ensemble.kill(absent) : ensemble.stop(absent)).block(SOON);
+                for (int step = 0; step < STEPS; step++) {
+                    changes.step(anna);
+                }
+                if (round % 2 == 1) { // without its disk, the peer needs a snapshot
+                    Files.move(ensemble.dataDirectory(absent), directory.resolve("lost-" + round));
+                }
+                FluxkeeperServer back = ensemble.start(absent).block(SOON);
+                await().atMost(SOON)
+                        .until(() -> back.status().serving() && back.status().membership() == Membership.FOUNDED);
+                changes.compare(connect(back.clientAddress().toString(), true), false, List.of(RandomChanges.TOP));
+                clients.remove(clients.size() - 1).close().block(SOON);
+            }
+            assertThat(stateFilesOf(ensemble.dataDirectory(ensemble.peers().get(0))))
+                    .as("a snapshot was received")
+                    .doesNotContain("state-0000000000000000.mv");
+            FluxkeeperServer peer =
+                    ensemble.peer(ensemble.leader().orElseThrow()).orElseThrow();
+            new Tools(new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8))
+                    .run("backup", new String[] {
+                        directory.resolve("backup").toString(),
+                        "--admin",
+                        peer.adminAddress().orElseThrow().toString(),
+                        "--token-file",
+                        peer.dataDirectory().resolve("operator.token").toString()
+                    });
+        } finally {
+            closeClients();
+            ensemble.close().block(SOON);
+        }
+    }
+
+    private static List<String> stateFilesOf(Path data) throws IOException {
+        try (Stream<Path> files = Files.list(data)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("state-"))
+                    .toList();
+        }
+    }
+
+    private void afterRestore(RandomChanges changes) {
+        try (RestoredPeers peers = new RestoredPeers(directory, "zab")) {
+            peers.restore(1, directory.resolve("backup"));
+            peers.start(1);
+            peers.start(2);
+            String address = peers.start(3).clientAddress().toString();
+            peers.awaitVotes();
+            try {
+                FluxkeeperClient anna = connect(address, true);
+                changes.model.tree.values().removeIf(PastModel.Node::isEphemeral); // a restore ends all sessions
+                changes.model.commit(anna.raw().sync().block(SOON).zxid(), null);
+                for (int step = 0; step < STEPS; step++) {
+                    changes.step(anna);
+                }
+                changes.compare(anna, false, RandomChanges.PATHS);
+                changes.compare(connect(address, false), true, RandomChanges.PATHS.subList(0, 4));
+            } finally {
+                closeClients();
+            }
+        }
+    }
+}
