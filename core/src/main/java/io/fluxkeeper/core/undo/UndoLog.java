@@ -105,6 +105,7 @@ public final class UndoLog implements TreePlan.Replacements {
         if (dropped == null && isEnabled()) {
             dropped = new Horizons(hashes, before.value(), now(), millis - retentionMillis);
             horizons = dropped;
+            brief.changed(); // its row counts towards the digest from now on
         } else if (dropped == null) {
             return;
         } else if (millis < beforeMillis) {

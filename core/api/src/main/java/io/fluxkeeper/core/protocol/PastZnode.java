@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
@@ -26,6 +27,7 @@ public record PastZnode(
         @Nullable Long ttlMillis,
         int sequence)
         implements WithData {
+    @JsonIgnore
     public boolean isEphemeral() {
         return stat.ephemeralOwner().value() != 0;
     }
