@@ -22,7 +22,10 @@ import reactor.core.publisher.Mono;
  * of the code {@link ErrorCode#PAST_INCOMPLETE} if the past of its path does not reach back this far.
  */
 public final class PastTree {
-    /** The limit on the changes that one {@link Revert} holds in memory. Each znode counts as about 1 KiB plus its data. */
+    /**
+     * The limit on the changes that one {@link Revert} holds in memory. Each znode counts as about 1 KiB plus its data. In a JVM whose
+     * heap is smaller than three times this, the limit is a third of the heap.
+     */
     public static final long REVERT_BYTES_MAX = 512L << 20;
 
     private final FluxkeeperClient client;
@@ -96,7 +99,8 @@ public final class PastTree {
         return root.checked(() -> {
             Flux<ServerReply.Past> pages = pages(path).all(at, null, true, true);
             return Mono.defer(() -> {
-                        RevertPlanner planner = new RevertPlanner(REVERT_BYTES_MAX, reopen);
+                        RevertPlanner planner = new RevertPlanner(
+                                Math.min(REVERT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 3), reopen);
                         return pages.doOnNext(planner::add)
                                 .last()
                                 .map(last -> new Revert(client.withoutRoot(), root, last.at(), planner.plan()));
