@@ -42,7 +42,7 @@ public final class SinglePeerEnsemble implements AutoCloseable {
         this(null);
     }
 
-    SinglePeerEnsemble(@Nullable Path data) {
+    public SinglePeerEnsemble(@Nullable Path data) {
         this(data, UnaryOperator.identity(), UnaryOperator.identity());
     }
 
@@ -127,7 +127,7 @@ public final class SinglePeerEnsemble implements AutoCloseable {
     }
 
     /** Returns an operator's client, which bypasses ACLs. */
-    FluxkeeperClient operator() throws IOException {
+    public FluxkeeperClient operator() throws IOException {
         return client("super", Files.readString(data.resolve("operator.token")).strip());
     }
 

@@ -87,7 +87,11 @@ public final class Cli {
                     ? new CommandLine.RunLast().execute(parsed)
                     : usageError(commandLine, mistaken, console);
         });
-        commandLine.setExecutionExceptionHandler((failure, at, parsed) -> Failures.report(failure, console));
+        commandLine.setExecutionExceptionHandler((failure, at, parsed) -> {
+            int code = Failures.report(failure, console);
+            PastPoint.doubtAbout(failure, at.getCommandSpec()).ifPresent(console::printError);
+            return code;
+        });
         return commandLine;
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.options.Context;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,6 +79,19 @@ final class ContextOptions {
     private static boolean isSet(Map<String, String> environment, String key) {
         String variable = Context.VARIABLES.get(key);
         return variable != null && !environment.getOrDefault(variable, "").isEmpty();
+    }
+
+    /** Returns the arguments that make another command reach the same ensemble and chroot. The password is left out. */
+    List<String> wordsWithoutPassword() {
+        List<String> words = new ArrayList<>(name == null ? List.of() : List.of("--context", name));
+        given().forEach((key, value) -> {
+            if (key.equals("tls")) {
+                words.add("--tls");
+            } else if (!key.equals(Context.AUTH)) {
+                words.addAll(List.of(key.equals(Context.CONNECT) ? "-c" : "--" + key, value));
+            }
+        });
+        return words;
     }
 
     /**

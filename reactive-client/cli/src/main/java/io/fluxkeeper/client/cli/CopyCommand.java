@@ -4,11 +4,13 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -63,6 +65,9 @@ final class CopyCommand extends ServiceCommand {
 
     @ArgGroup
     private @Nullable TargetEnsemble elsewhere;
+
+    @Mixin
+    private AtOption at = new AtOption();
 
     @Parameters(
             index = "0",
@@ -128,7 +133,7 @@ final class CopyCommand extends ServiceCommand {
     private int copy(BlockingClient service, BlockingClient other) throws InterruptedException {
         String overlap = overlap(service, other);
         if (overlap != null && other == service) {
-            throw usageError(overlap);
+            throw usageError(overlap + (at.point() == null ? "" : "; to restore a subtree in place, use revert"));
         }
         requireNotReserved(service, other);
         FluxkeeperClient source = other == service ? service.forWrites() : service.forReads();
@@ -137,16 +142,23 @@ final class CopyCommand extends ServiceCommand {
             environment().console().printError("NODE_EXISTS: " + to + " exists; --replace deletes it first");
             return Cli.REFUSED;
         }
-        requireAllReadable(source);
+        PointInTime point = at.point();
+        if (point == null) {
+            requireAllReadable(source);
+        }
         SubtreeCopy.Plan plan = new SubtreeCopy.Plan(from, to, recursive ? null : 0, replace, acls);
         SequenceCounters counters = new SequenceCounters(target, environment().console());
         SubtreeCopy copy = new SubtreeCopy(plan, source, service, target, other, counters);
         if (overlap != null && copy.isSameEnsemble()) {
             throw usageError("source and destination are in the same ensemble, and " + overlap);
         }
-        Zxid snapshotZxid;
+        PointInTime copiedAt = point;
         try {
-            snapshotZxid = copy.run();
+            if (copiedAt == null) {
+                copiedAt = PointInTime.of(copy.run());
+            } else {
+                copy.run(source.asOf(copiedAt));
+            }
         } finally {
             if (copy.isIncomplete()) {
                 environment()
@@ -155,7 +167,7 @@ final class CopyCommand extends ServiceCommand {
                                 + (to.isRoot() ? "delete the znodes below / and retry" : "retry with --replace"));
             }
         }
-        print(copy, snapshotZxid);
+        print(copy, copiedAt.zxid());
         return counters.hasFailed() ? Cli.REFUSED : Cli.OK;
     }
 
@@ -179,14 +191,14 @@ final class CopyCommand extends ServiceCommand {
         }
     }
 
-    private void print(SubtreeCopy copy, Zxid snapshotZxid) {
+    private void print(SubtreeCopy copy, @Nullable Zxid snapshotZxid) {
         String left = copy.ephemerals() == 0 ? "" : ", " + copy.ephemerals() + " ephemeral left out";
         print(
-                () -> (copy.copied() == 1 ? "1 znode" : copy.copied() + " znodes") + " copied" + left,
+                () -> OutputFormat.znodes(copy.copied()) + " copied" + left,
                 () -> new JsonLine()
                         .put("from", from.value())
                         .put("to", to.value())
-                        .put("zxid", snapshotZxid.toString())
+                        .put("zxid", snapshotZxid == null ? null : snapshotZxid.toString())
                         .put("copied", copy.copied())
                         .put("ephemerals", copy.ephemerals()));
     }

@@ -2,10 +2,13 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotEmptyException;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -111,7 +114,7 @@ final class DeleteCommand extends ServiceCommand {
             gone = deletion.run();
         } finally {
             if (!gone && deletion.deleted() > 0) {
-                environment().console().printError("stopped after deleting " + znodes(deletion));
+                environment().console().printError("stopped after deleting " + OutputFormat.znodes(deletion.deleted()));
             }
         }
         if (!gone) {
@@ -121,15 +124,24 @@ final class DeleteCommand extends ServiceCommand {
             return Cli.REFUSED;
         }
         print(
-                () -> znodes(deletion) + " deleted",
+                () -> OutputFormat.znodes(deletion.deleted()) + " deleted",
                 () -> new JsonLine()
                         .put("path", path.value())
                         .put("zxid", deletion.zxid().toString())
                         .put("deleted", deletion.deleted()));
+        if (environment().root().prompt() != null) {
+            mentionRevert(service, deletion.before());
+        }
         return Cli.OK;
     }
 
-    private static String znodes(RecursiveDelete deletion) {
-        return deletion.deleted() == 1 ? "1 znode" : deletion.deleted() + " znodes";
+    private void mentionRevert(BlockingClient service, @Nullable Zxid before) throws InterruptedException {
+        ServerReply.Reach reach = PastEntries.reachIfKnown(service, path);
+        if (before != null && reach != null && !reach.zxid().isAfter(before)) {
+            environment()
+                    .console()
+                    .printError(PrintedCommand.introduction(environment(), "to undo this")
+                            + PrintedCommand.revert(environment(), path, PointInTime.of(before), List.of()));
+        }
     }
 }

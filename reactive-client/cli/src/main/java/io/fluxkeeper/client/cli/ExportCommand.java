@@ -3,8 +3,11 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.PastTree;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -14,9 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import reactor.core.publisher.Mono;
@@ -34,6 +37,9 @@ final class ExportCommand extends ServiceCommand {
     /** The maximum number of ACL reads in flight. */
     private static final int ACL_READS_MAX = 32;
 
+    /** How many past znodes to prefetch, each with its data. */
+    private static final int PAST_AHEAD = 16;
+
     @Option(names = "--acl", description = "Also export the ACL of each znode, unless it is world:anyone:cdrwa.")
     private boolean withAcl;
 
@@ -42,6 +48,9 @@ final class ExportCommand extends ServiceCommand {
             description =
                     "Print nothing and exit with 1 if a znode, its data or its ACL cannot be read. Implies --acl.")
     private boolean strict;
+
+    @Mixin
+    private AtOption at = new AtOption();
 
     @Parameters(
             index = "0",
@@ -58,6 +67,8 @@ final class ExportCommand extends ServiceCommand {
 
     private final Set<String> ephemerals = new HashSet<>();
 
+    private boolean anyUnreadable;
+
     /**
      * An event of the exported subtree.
      *
@@ -68,31 +79,18 @@ final class ExportCommand extends ServiceCommand {
     @Override
     int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
-        if (service.awaitNullable(client.raw().exists(path.value())) == null) {
+        PastTree past = at.of(client);
+        if (past == null && service.awaitNullable(client.raw().exists(path.value())) == null) {
             environment().console().printError("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
         // Znodes can change while the subtree is being read. The lines form a consistent snapshot only when the Exact
         // event arrives, so keep them in a temporary file and print them afterwards.
         try (SpooledLines lines = new SpooledLines()) {
-            Optional<IOException> failure = service.awaitEnd(client.observe(
-                            ObserveSpec.subtree(path.value()).includingData())
-                    .takeUntil(event -> event instanceof TreeEvent.Exact)
-                    .filter(event -> !(event instanceof TreeEvent.OfZnode znode
-                            && ReservedZnodes.contain(client.root(), znode.path())))
-                    .flatMapSequential(event -> fetchAcl(client, event), ACL_READS_MAX)
-                    .publishOn(Schedulers.boundedElastic(), ACL_READS_MAX)
-                    .<IOException>handle((seen, failures) -> {
-                        try {
-                            spool(seen, lines);
-                        } catch (IOException error) {
-                            failures.next(error);
-                        }
-                    })
-                    .next()
-                    .singleOptional());
-            if (failure.isPresent()) {
-                throw failure.get();
+            if (past == null) {
+                spoolPresent(service, client, lines);
+            } else {
+                spoolPast(past, lines);
             }
             if (reportOmissions(client) && strict) {
                 environment()
@@ -108,15 +106,60 @@ final class ExportCommand extends ServiceCommand {
         }
     }
 
+    private void spoolPresent(BlockingClient service, FluxkeeperClient client, SpooledLines lines)
+            throws IOException, InterruptedException {
+        Optional<IOException> failure = service.awaitEnd(client.observe(
+                        ObserveSpec.subtree(path.value()).includingData())
+                .takeUntil(event -> event instanceof TreeEvent.Exact)
+                .filter(event -> !(event instanceof TreeEvent.OfZnode znode
+                        && ReservedZnodes.contain(client.root(), znode.path())))
+                .flatMapSequential(event -> fetchAcl(client, event), ACL_READS_MAX)
+                .publishOn(Schedulers.boundedElastic(), ACL_READS_MAX)
+                .<IOException>handle((seen, failures) -> {
+                    try {
+                        spool(seen, lines);
+                    } catch (IOException error) {
+                        failures.next(error);
+                    }
+                })
+                .next()
+                .singleOptional());
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+        SubtreeWalker.forEachUnreadable(client, path, this::reportUnreadable);
+    }
+
+    /** A value that is not kept fails the export before anything is printed. */
+    private void spoolPast(PastTree past, SpooledLines lines) throws IOException {
+        try (BlockingFluxIterator<PastEntry> entries =
+                new BlockingFluxIterator<>(past.entries(path.value(), PastEntries.ALL_LEVELS, true), PAST_AHEAD)) {
+            while (entries.hasNext()) {
+                PastEntry entry = entries.next();
+                if (entry.status() == PastEntry.Status.DENIED) {
+                    reportUnreadable(entry.path());
+                    continue;
+                }
+                PastZnode then = PastEntries.znode(entry);
+                List<Acl> acl = withAcl || strict ? then.acl() : null;
+                if (acl != null && SubtreeCopy.isMasked(acl)) {
+                    masked.add(entry.path().value());
+                }
+                lines.put(entry.path(), line(entry.path(), then.data(), then.sequence(), acl));
+            }
+        }
+    }
+
+    private void reportUnreadable(ZnodePath znode) {
+        anyUnreadable = true;
+        environment()
+                .console()
+                .printError("NO_AUTH: " + znode + " and everything below it is left out, because you may not read it");
+    }
+
     /** Says what the export lacks, and returns whether anything could not be read. */
-    private boolean reportOmissions(FluxkeeperClient client) throws InterruptedException {
+    private boolean reportOmissions(FluxkeeperClient client) {
         Console console = environment().console();
-        AtomicBoolean unreadable = new AtomicBoolean();
-        SubtreeWalker.forEachUnreadable(client, path, znode -> {
-            unreadable.set(true);
-            console.printError(
-                    "NO_AUTH: " + znode + " and everything below it is left out, because you may not read it");
-        });
         masked.forEach(each -> console.printError(
                 "NO_AUTH: the ACL of " + each + " lacks its password hashes, because reading them requires ADMIN"));
         lost.forEach(each -> console.printError("SYSTEM_ERROR: " + each
@@ -131,7 +174,7 @@ final class ExportCommand extends ServiceCommand {
             console.printError("users, quotas and members (/zookeeper) and settings are left out, and containers and"
                     + " TTL znodes become persistent; `fluxkeeper backup` keeps them");
         }
-        return unreadable.get() || !masked.isEmpty() || !lost.isEmpty();
+        return anyUnreadable || !masked.isEmpty() || !lost.isEmpty();
     }
 
     private static void mark(Set<String> paths, TreeEvent.OfZnode znode, boolean belongs) {
@@ -153,7 +196,9 @@ final class ExportCommand extends ServiceCommand {
             mark(masked, znode, seen.acl != null && SubtreeCopy.isMasked(seen.acl));
             mark(ephemerals, znode, znode.stat() != null && !isPersistent(znode));
             if (isPersistent(znode)) {
-                lines.put(znode.path(), line(znode, seen.acl).toString());
+                lines.put(
+                        znode.path(),
+                        line(znode.path(), znode.data(), SequenceCounters.toCarry(znode.stat()), seen.acl));
             } else {
                 lines.remove(znode.path());
             }
@@ -174,12 +219,11 @@ final class ExportCommand extends ServiceCommand {
                 : Mono.just(new Seen(event, null));
     }
 
-    private static JsonLine line(TreeEvent.OfZnode znode, @Nullable List<Acl> acl) {
-        JsonLine line = new JsonLine().put("path", znode.path().value()).putData(znode.data());
-        int sequence = SequenceCounters.toCarry(znode.stat());
+    private static String line(ZnodePath znode, byte @Nullable [] data, int sequence, @Nullable List<Acl> acl) {
+        JsonLine line = new JsonLine().put("path", znode.value()).putData(data);
         if (sequence > 0) {
             line.put("sequence", sequence);
         }
-        return acl == null ? line : line.put("acl", AclText.of(acl));
+        return (acl == null ? line : line.put("acl", AclText.of(acl))).toString();
     }
 }

@@ -33,6 +33,12 @@ final class Failures {
         return refused.code() == ErrorCode.UNIMPLEMENTED || refused.code() == ErrorCode.UNKNOWN_ROUTE;
     }
 
+    /** Whether the ensemble or the client rejected a request with this code. */
+    static boolean hasCode(Throwable failure, ErrorCode code) {
+        return failure instanceof RefusedException refused && refused.code() == code
+                || failure instanceof BadRequestException bad && bad.code() == code;
+    }
+
     private static int exitCode(Throwable failure) {
         if (failure instanceof NotReachableException || failure instanceof OutcomeUnknownException) {
             return Cli.NOT_REACHABLE;

@@ -3,7 +3,9 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Options that select the consistency level of a read. */
 final class FreshnessOptions {
@@ -29,6 +31,13 @@ final class FreshnessOptions {
             description =
                     "If no quorum answers within a second, read the stale state of a peer in read-only mode, and say so.")
     private boolean allowStale;
+
+    /** A read of the past is always linearizable, which satisfies every level but cannot work without a quorum. */
+    static void requireFitForPast(Freshness wanted, CommandSpec command) {
+        if (wanted instanceof Freshness.AllowStale) {
+            throw new ParameterException(command.commandLine(), "--at cannot be combined with --allow-stale");
+        }
+    }
 
     /** Returns the selected consistency level; {@code choice} is null if no option was given. */
     static Freshness of(@Nullable FreshnessOptions choice, ServiceCommand command) {

@@ -1,10 +1,15 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
-import io.fluxkeeper.client.RawClient;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -14,6 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import reactor.core.publisher.Mono;
 
 @Command(
         name = "get",
@@ -32,10 +38,10 @@ final class GetCommand extends ServiceCommand {
     @Option(
             names = "--at",
             order = 3,
-            paramLabel = "ZXID",
-            converter = Arguments.ZxidConverter.class,
-            description = "Print the data that the znode had at this zxid; see the history command.")
-    private @Nullable Zxid at;
+            paramLabel = PastPoint.LABEL,
+            converter = PastPointConverter.AnyZxid.class,
+            description = "Print the data that the znode had at this point: " + PastPoint.FORMS + ".")
+    private @Nullable PastPoint at;
 
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
@@ -49,6 +55,9 @@ final class GetCommand extends ServiceCommand {
     @Spec
     private @Nullable CommandSpec spec;
 
+    /** @param fromUndoLog whether the stat's fields about children are those of another time */
+    private record Value(ServerReply.Data reply, boolean fromUndoLog) {}
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
         if (raw && (withStat || environment().json())) {
@@ -56,18 +65,22 @@ final class GetCommand extends ServiceCommand {
                     Objects.requireNonNull(spec).commandLine(), "--raw cannot be combined with --json or --stat");
         }
         Freshness wanted = FreshnessOptions.of(freshness, this);
-        if (at != null && wanted instanceof Freshness.AllowStale) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "--at cannot be combined with --allow-stale");
+        if (at != null) {
+            FreshnessOptions.requireFitForPast(wanted, Objects.requireNonNull(spec));
         }
-        RawClient client = service.forReads(wanted).raw();
-        ServerReply.Data reply =
-                service.await(at == null ? client.get(path.value(), wanted) : client.getAt(path.value(), at));
+        FluxkeeperClient client = service.forReads(wanted);
+        Value value = service.await(
+                at == null
+                        ? client.raw().get(path.value(), wanted).map(current -> new Value(current, false))
+                        : pastValue(client, at.point()));
+        ServerReply.Data reply = value.reply();
         byte[] data = reply.data();
         if (!raw) {
-            printData(data, () -> json(reply));
+            printData(data, () -> json(value));
             if (withStat && !environment().json()) {
-                OutputFormat.of(reply.stat()).forEach(environment().console().out()::println);
+                List<String> stat =
+                        value.fromUndoLog() ? OutputFormat.ofPast(reply.stat()) : OutputFormat.of(reply.stat());
+                stat.forEach(environment().console().out()::println);
             }
         } else if (data != null) {
             environment().console().out().writeVerbatim(data);
@@ -75,13 +88,40 @@ final class GetCommand extends ServiceCommand {
         return Cli.OK;
     }
 
-    private JsonLine json(ServerReply.Data reply) {
+    /**
+     * The change log is asked first, because it also has ephemeral znodes and works without an undo log. If the undo log does
+     * not have the value either, the change log's error stands.
+     */
+    private Mono<Value> pastValue(FluxkeeperClient client, PointInTime point) {
+        Mono<Value> fromUndoLog = client.asOf(point)
+                .entries(path.value(), 0, true)
+                .single()
+                .map(PastEntries::znode)
+                .map(then -> new Value(new ServerReply.Data(then.stat().mzxid(), then.data(), then.stat()), true));
+        Zxid zxid = point.zxid();
+        if (zxid == null) {
+            return fromUndoLog;
+        }
+        return client.raw()
+                .getAt(path.value(), zxid)
+                .map(logged -> new Value(logged, false))
+                .onErrorResume(
+                        failure -> Failures.hasCode(failure, ErrorCode.BAD_ARGUMENTS),
+                        lost -> fromUndoLog.onErrorMap(
+                                failure ->
+                                        failure instanceof RefusedException || failure instanceof BadRequestException,
+                                failure -> lost));
+    }
+
+    private JsonLine json(Value value) {
+        ServerReply.Data reply = value.reply();
         JsonLine line = new JsonLine()
                 .put("path", path.value())
                 .put("zxid", reply.zxid().toString())
                 .putData(reply.data());
-        return withStat
-                ? line.putStat(reply.stat())
-                : line.put("version", reply.stat().version());
+        if (!withStat) {
+            return line.put("version", reply.stat().version());
+        }
+        return value.fromUndoLog() ? line.putPastStat(reply.stat()) : line.putStat(reply.stat());
     }
 }

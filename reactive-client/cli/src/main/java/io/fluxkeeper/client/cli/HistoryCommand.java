@@ -3,16 +3,22 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.ZnodeHistory;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "history",
@@ -20,7 +26,9 @@ import picocli.CommandLine.Parameters;
         description = {"Lists a znode's current value and its retained past values, newest first.", ""},
         footer = {
             "",
-            "To restore a value:",
+            "To restore a znode with its descendants:",
+            "fluxkeeper revert PATH --to ZXID",
+            "To restore only its value:",
             "fluxkeeper get --raw --at ZXID PATH > old && fluxkeeper put PATH --file old"
         })
 final class HistoryCommand extends ServiceCommand {
@@ -42,6 +50,12 @@ final class HistoryCommand extends ServiceCommand {
             description = "Leave out the changes after this zxid.")
     private @Nullable Zxid at;
 
+    @Option(names = "--reach", order = 3, description = "Print only how far back the subtree can be read and reverted.")
+    private boolean onlyReach;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
     @Parameters(
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
@@ -50,12 +64,16 @@ final class HistoryCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
+        if (onlyReach) {
+            return printReach(service);
+        }
         ZnodeHistory history = service.await(service.forReads().at(path.value()).history(at, (int)
                 Math.min(count, ClientRequest.GetHistory.LIMIT_MAX)));
         Console console = environment().console();
         String reach = "the history begins at zxid " + history.keptFrom();
         if (history.revisions().isEmpty()) {
             console.printError("no readable change of " + path + " was found; " + reach);
+            mentionReach(service);
             return Cli.REFUSED;
         }
         if (environment().json()) {
@@ -65,9 +83,48 @@ final class HistoryCommand extends ServiceCommand {
             history.revisions().forEach(revision -> rows.add(row(revision)));
             OutputFormat.table(rows).forEach(console.out()::println);
         }
-        console.printError(
-                history.next() == null ? reach : "there may be older values; continue with --at " + history.next());
+        if (history.next() == null) {
+            console.printError(reach);
+            mentionReach(service);
+        } else {
+            // Scripts read the next zxid from the end of standard error.
+            mentionReach(service);
+            console.printError("there may be older values; continue with --at " + history.next());
+        }
         return Cli.OK;
+    }
+
+    private int printReach(BlockingClient service) throws InterruptedException {
+        CommandLine command = Objects.requireNonNull(spec).commandLine();
+        if (at != null || command.getParseResult().hasMatchedOption("--count")) {
+            throw new CommandLine.ParameterException(command, "--reach cannot be combined with --at or --count");
+        }
+        ServerReply.Reach reach = service.await(service.forReads().pastReach(path.value()));
+        ZnodePath limitedBy = reach.limitedBy();
+        print(
+                () -> describe(reach),
+                () -> new JsonLine()
+                        .put("path", path.value())
+                        .put("zxid", reach.zxid().toString())
+                        .put("time", reach.timeMillis())
+                        .put("limitedBy", limitedBy == null ? null : limitedBy.value()));
+        return Cli.OK;
+    }
+
+    private void mentionReach(BlockingClient service) throws InterruptedException {
+        ServerReply.Reach reach = PastEntries.reachIfKnown(service, path);
+        if (reach != null) {
+            environment().console().printError(describe(reach));
+        }
+    }
+
+    private String describe(ServerReply.Reach reach) {
+        return path + " can be read and reverted back to "
+                + PastPoint.text(PointInTime.ofEpochMillis(reach.timeMillis()))
+                + " (zxid " + reach.zxid() + ")"
+                + (reach.limitedBy() == null
+                        ? ""
+                        : "; older versions at or below " + reach.limitedBy() + " were dropped or purged");
     }
 
     private static List<String> row(ZnodeHistory.Revision revision) {

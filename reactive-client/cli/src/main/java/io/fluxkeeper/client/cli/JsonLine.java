@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonLine {
     private static final JsonFactory JSON = new JsonFactory();
 
-    private final List<Content> fields = new ArrayList<>();
+    private final List<Field> fields = new ArrayList<>();
+
+    private record Field(String name, Content value) {}
 
     private interface Content {
         void writeTo(JsonGenerator json) throws IOException;
@@ -50,7 +52,21 @@ final class JsonLine {
 
     /** Writes zxids as strings, and times as milliseconds since 1970. */
     JsonLine putStat(@Nullable Stat stat) {
-        return field("stat", stat == null ? JsonGenerator::writeNull : new JsonLine().stat(stat)::writeObject);
+        return putObject("stat", stat == null ? null : new JsonLine().stat(stat));
+    }
+
+    /** Like {@link #putStat}, without the fields about children, which the undo log does not have for a point in time. */
+    JsonLine putPastStat(@Nullable Stat stat) {
+        return putObject("stat", stat == null ? null : new JsonLine().stat(stat).without(OutputFormat.CHILD_FIELDS));
+    }
+
+    JsonLine putObject(String name, @Nullable JsonLine object) {
+        return field(name, object == null ? JsonGenerator::writeNull : object::writeObject);
+    }
+
+    private JsonLine without(List<String> names) {
+        fields.removeIf(field -> names.contains(field.name()));
+        return this;
     }
 
     /** Writes the data and stat that a write replaced, if they were requested. */
@@ -87,17 +103,15 @@ final class JsonLine {
     }
 
     private JsonLine field(String name, Content value) {
-        fields.add(json -> {
-            json.writeFieldName(name);
-            value.writeTo(json);
-        });
+        fields.add(new Field(name, value));
         return this;
     }
 
     private void writeObject(JsonGenerator json) throws IOException {
         json.writeStartObject();
-        for (Content field : fields) {
-            field.writeTo(json);
+        for (Field field : fields) {
+            json.writeFieldName(field.name());
+            field.value().writeTo(json);
         }
         json.writeEndObject();
     }

@@ -4,10 +4,13 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.PastTree;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ListedChild;
+import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Instant;
@@ -15,11 +18,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @Command(
@@ -44,15 +52,26 @@ final class LsCommand extends ServiceCommand {
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
 
+    @Mixin
+    private AtOption at = new AtOption();
+
     @Parameters(
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
             description = "The path of the parent znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
+    @Spec
+    private @Nullable CommandSpec command;
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
         Freshness wanted = FreshnessOptions.of(freshness, this);
+        PointInTime point = at.point();
+        if (point != null) {
+            FreshnessOptions.requireFitForPast(wanted, Objects.requireNonNull(command));
+            return listPast(service.forReads().asOf(point)) ? Cli.OK : Cli.REFUSED;
+        }
         FluxkeeperClient client = service.forReads(wanted);
         ChildrenSpec spec = ChildrenSpec.of(path.value()).after(after).as(wanted);
         if (mode.detailed) {
@@ -62,44 +81,77 @@ final class LsCommand extends ServiceCommand {
         } else {
             Iterator<String> names = names(client, mode.pinned ? spec.asOfOneMoment() : spec);
             while (names.hasNext() && !isOutputClosed()) {
-                String name = names.next();
-                print(
-                        () -> name,
-                        () -> new JsonLine()
-                                .put("name", name)
-                                .put("path", path.child(name).value()));
+                printName(names.next());
             }
         }
         return Cli.OK;
+    }
+
+    private void printName(String name) {
+        print(() -> name, () -> json(name));
+    }
+
+    private JsonLine json(String name) {
+        return new JsonLine().put("name", name).put("path", path.child(name).value());
     }
 
     private void listWithStats(FluxkeeperClient client, ChildrenSpec spec) {
         Iterator<ListedChild> children = new BlockingFluxIterator<>(client.raw().list(spec, false), AHEAD);
         while (children.hasNext() && !isOutputClosed()) {
             ListedChild child = children.next();
-            if (environment().json()) {
-                print(
-                        () -> "",
-                        () -> new JsonLine()
-                                .put("name", child.name())
-                                .put("path", path.child(child.name()).value())
-                                .putStat(child.stat()));
-            } else {
-                environment().console().out().printlnFields(fields(child));
-            }
+            printWithStat(child.name(), child.stat());
         }
     }
 
-    private static List<String> fields(ListedChild child) {
-        Stat stat = child.stat();
-        return stat == null
-                ? List.of("-", "-", "-", "-", child.name())
+    private void printWithStat(String name, @Nullable Stat stat) {
+        boolean past = at.point() != null;
+        if (environment().json()) {
+            print(
+                    () -> "",
+                    () -> past ? json(name).putPastStat(stat) : json(name).putStat(stat));
+            return;
+        }
+        List<String> fields = stat == null
+                ? List.of("-", "-", "-", "-", name)
                 : List.of(
                         Instant.ofEpochMilli(stat.mtime()).toString(),
                         Integer.toString(stat.version()),
                         Integer.toString(stat.dataLength()),
-                        Integer.toString(stat.numChildren()),
-                        child.name());
+                        past ? "-" : Integer.toString(stat.numChildren()),
+                        name);
+        environment().console().out().printlnFields(fields);
+    }
+
+    /** @return false if something that was asked for is unreadable or not kept */
+    private boolean listPast(PastTree past) {
+        Flux<PastEntry> wanted = past.entries(path.value(), mode.recursive ? PastEntries.ALL_LEVELS : 1, false)
+                .filter(entry -> entry.path().equals(path) ? mode.recursive : isAfterStart(entry.path()));
+        boolean whole = true;
+        try (BlockingFluxIterator<PastEntry> entries = new BlockingFluxIterator<>(wanted, AHEAD)) {
+            while (entries.hasNext() && !isOutputClosed()) {
+                PastEntry entry = entries.next();
+                if (mode.recursive) {
+                    print(entry.path());
+                } else if (mode.detailed) {
+                    printWithStat(entry.path().name(), PastEntries.stat(entry));
+                } else {
+                    printName(entry.path().name());
+                }
+                if (mode.recursive && entry.status() == PastEntry.Status.DENIED
+                        || mode.detailed && entry.status() == PastEntry.Status.NOT_KEPT) {
+                    environment().console().printError(Failures.describe(PastEntries.failure(entry)));
+                    whole = false;
+                }
+            }
+        }
+        return whole;
+    }
+
+    /** Whether the descendant is, or is below, a child that {@code --after} admits. */
+    private boolean isAfterStart(ZnodePath descendant) {
+        String below =
+                descendant.value().substring(path.isRoot() ? 1 : path.value().length() + 1);
+        return after == null || below.split("/", 2)[0].compareTo(after) > 0;
     }
 
     /**

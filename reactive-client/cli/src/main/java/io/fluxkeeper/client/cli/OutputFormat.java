@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Output formatting shared by several commands. */
 final class OutputFormat {
+    /** The fields of a stat that describe the znode's children. */
+    static final List<String> CHILD_FIELDS = List.of("cversion", "numChildren", "pzxid");
+
     private static final int NAME_WIDTH = 16;
     private static final int PREVIEW_BYTES = 80;
     private static final String BETWEEN_COLUMNS = "  ";
@@ -34,6 +37,17 @@ final class OutputFormat {
                 field("dataLength", stat.dataLength()),
                 field("numChildren", stat.numChildren()),
                 field("pzxid", stat.pzxid()));
+    }
+
+    /** Like {@link #of}, without the {@link #CHILD_FIELDS}. */
+    static List<String> ofPast(Stat stat) {
+        return of(stat).stream()
+                .filter(line -> CHILD_FIELDS.stream().noneMatch(line::startsWith))
+                .toList();
+    }
+
+    static String znodes(long count) {
+        return count == 1 ? "1 znode" : count + " znodes";
     }
 
     /** Returns the session that owns an ephemeral znode; null for a persistent znode. */
@@ -78,11 +92,16 @@ final class OutputFormat {
         if (data.length <= PREVIEW_BYTES) {
             return quoted(data);
         }
-        int end = PREVIEW_BYTES;
-        while (end > 0 && (data[end] & 0xc0) == 0x80) { // a UTF-8 continuation byte
-            end--;
+        return quoted(Arrays.copyOf(data, characterStart(data, PREVIEW_BYTES))) + "...";
+    }
+
+    /** Returns the offset of the UTF-8 character that contains the byte at {@code offset}. */
+    static int characterStart(byte[] data, int offset) {
+        int start = offset;
+        while (start > 0 && (data[start] & 0xc0) == 0x80) { // a UTF-8 continuation byte
+            start--;
         }
-        return quoted(Arrays.copyOf(data, end)) + "...";
+        return start;
     }
 
     private static String field(String name, Object value) {

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
@@ -47,6 +48,7 @@ final class RecursiveDelete {
     private boolean topIsGone;
     private long deleted;
     private Zxid zxid = Zxid.ZERO;
+    private @Nullable Zxid before;
 
     RecursiveDelete(FluxkeeperClient client, BlockingClient service, ZnodePath top) {
         this.client = client;
@@ -62,6 +64,11 @@ final class RecursiveDelete {
     /** Returns the zxid of the last deletion. */
     Zxid zxid() {
         return zxid;
+    }
+
+    /** Returns the point just before the first deletion; null on an ensemble too old to delete subtrees, which cannot revert. */
+    @Nullable Zxid before() {
+        return before;
     }
 
     /** Deletes the subtree. Returns false if it gave up because new znodes keep appearing. */
@@ -93,6 +100,7 @@ final class RecursiveDelete {
                         service.awaitWrite(client.raw().deleteSubtree(top.value(), false));
                 deleted += done.deleted();
                 zxid = done.zxid();
+                before = before == null ? new Zxid(zxid.value() - 1) : before;
                 more = done.more();
             } catch (NoNodeException gone) {
                 if (zxid.equals(Zxid.ZERO)) {

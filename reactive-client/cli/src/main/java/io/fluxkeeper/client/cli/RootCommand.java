@@ -54,6 +54,9 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             LsCommand.class,
             TreeCommand.class,
             HistoryCommand.class,
+            DiffCommand.class,
+            RevertCommand.class,
+            PurgeCommand.class,
             StatCommand.class,
             CountCommand.class,
             BiggestCommand.class,
@@ -163,8 +166,20 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
 
     private @Nullable BlockingClient service;
 
+    private @Nullable Prompt shellPrompt;
+
     RootCommand(Console console) {
         super(console);
+    }
+
+    /** Returns the way to ask the user; null without a terminal. */
+    @Nullable Prompt prompt() {
+        return shellPrompt == null ? Prompt.of(console()) : shellPrompt;
+    }
+
+    /** Makes commands ask through the interactive shell, which owns the terminal. */
+    void promptThrough(Prompt shell) {
+        shellPrompt = shell;
     }
 
     @Override

@@ -5,9 +5,11 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import reactor.core.scheduler.Schedulers;
 
 @Command(
         name = "setacl",
@@ -20,13 +22,25 @@ import picocli.CommandLine.Parameters;
                     + " (--auth); world:anyone:r gives read access to everyone."
         })
 final class SetAclCommand extends ServiceCommand {
-    @Option(
-            names = {"-v", "--version"},
-            order = 1,
-            paramLabel = "N",
-            converter = Arguments.VersionConverter.class,
-            description = "Replace the ACL only if it has this version (the aversion field of the znode's stat).")
-    private int version = Operation.ANY_VERSION;
+    /** Makes the options mutually exclusive, because an expected version describes only one znode. */
+    private static final class Extent {
+        @Option(
+                names = {"-v", "--version"},
+                order = 1,
+                paramLabel = "N",
+                converter = Arguments.VersionConverter.class,
+                description = "Replace the ACL only if it has this version (the aversion field of the znode's stat).")
+        private int version = Operation.ANY_VERSION;
+
+        @Option(
+                names = {"-R", "-r", "--recursive"},
+                order = 2,
+                description = "Also replace the ACLs of all descendants, and print the number of changed znodes.")
+        private boolean recursive;
+    }
+
+    @ArgGroup
+    private Extent extent = new Extent();
 
     @Parameters(
             index = "0",
@@ -45,8 +59,11 @@ final class SetAclCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
+        if (extent.recursive) {
+            return setAll(service);
+        }
         ServerReply.AclSet reply =
-                service.awaitWrite(service.forWrites().raw().setAcl(path.value(), acl.unlessOpen(), version));
+                service.awaitWrite(service.forWrites().raw().setAcl(path.value(), acl.unlessOpen(), extent.version));
         print(
                 () -> "version " + reply.stat().aversion(),
                 () -> new JsonLine()
@@ -54,5 +71,29 @@ final class SetAclCommand extends ServiceCommand {
                         .put("zxid", reply.zxid().toString())
                         .putStat(reply.stat()));
         return Cli.OK;
+    }
+
+    private int setAll(BlockingClient service) throws InterruptedException {
+        Console console = environment().console();
+        RecursiveSetAcl walk = new RecursiveSetAcl(service.forWrites(), path, acl.unlessOpen());
+        long problems;
+        try {
+            problems = service.awaitEnd(walk.run()
+                    .publishOn(Schedulers.boundedElastic())
+                    .doOnNext(console::printError)
+                    .count());
+        } catch (InterruptedException | RuntimeException failure) {
+            if (walk.changed() > 0) {
+                console.printError("stopped after changing at least " + OutputFormat.znodes(walk.changed()));
+            }
+            throw failure;
+        }
+        print(
+                () -> OutputFormat.znodes(walk.changed()) + " changed",
+                () -> new JsonLine()
+                        .put("path", path.value())
+                        .put("changed", walk.changed())
+                        .put("problems", problems));
+        return problems == 0 ? Cli.OK : Cli.REFUSED;
     }
 }

@@ -71,7 +71,20 @@ final class ShellCommand extends ServiceCommand {
             // Ctrl-C ends the command, not the shell.
             Thread shell = Thread.currentThread();
             terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
+            // A second reader keeps the answers out of the history.
+            LineReader answers = LineReaderBuilder.builder().terminal(terminal).build();
+            environment().root().promptThrough(question -> answer(answers, question, console));
             return run(() -> prompted(reader, console), console);
+        }
+    }
+
+    private static @Nullable String answer(LineReader reader, String question, Console console) {
+        console.out().flush();
+        try {
+            // JLine expands percent signs in a prompt, and a path may contain them.
+            return reader.readLine(question.replace("%", "%%"));
+        } catch (UserInterruptException | EndOfFileException declined) {
+            return null;
         }
     }
 

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.PastTree;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.Zxid;
@@ -14,6 +15,8 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -83,7 +86,10 @@ final class SubtreeCopy {
     private final BlockingClient targetService;
 
     private final List<Operation> batch = new ArrayList<>();
+
+    /** The sources of the creates in the batch whose current ACLs have yet to be read. */
     private final List<ZnodePath> sources = new ArrayList<>();
+
     private long batchBytes;
     private boolean incomplete;
     private boolean topExists;
@@ -138,6 +144,32 @@ final class SubtreeCopy {
                 }
             }
         }
+    }
+
+    /** Copies the subtree as it was. Nothing is written unless every znode can be copied. */
+    void run(PastTree past) throws InterruptedException {
+        int depth = plan.depth == null ? PastEntries.ALL_LEVELS : plan.depth;
+        sourceService.awaitEnd(past.entries(plan.from.value(), depth, false)
+                .doOnNext(this::pastAcl)
+                .count());
+        try (BlockingFluxIterator<PastEntry> entries =
+                new BlockingFluxIterator<>(past.entries(plan.from.value(), depth, true), AHEAD)) {
+            while (entries.hasNext()) {
+                PastEntry entry = entries.next();
+                PastZnode then = PastEntries.znode(entry);
+                add(entry.path(), true, then.data(), then.sequence(), pastAcl(entry));
+            }
+        }
+        finish(Zxid.ZERO);
+    }
+
+    /** Returns the ACL for the copy of a past znode, or throws if that znode cannot be copied. */
+    private @Nullable List<Acl> pastAcl(PastEntry entry) {
+        if (entry.status() == PastEntry.Status.DENIED) {
+            throw unreadable(entry.path());
+        }
+        PastZnode then = PastEntries.znode(entry);
+        return plan.acls ? requireUnmaskedAcl(entry.path(), then.acl()).unlessOpen() : null;
     }
 
     /**
@@ -195,22 +227,33 @@ final class SubtreeCopy {
                             + " is damaged, and no reachable peer has a copy; overwrite or delete that znode, then"
                             + " retry");
         }
-        topExists |= isTop;
-        ZnodePath path = plan.target(event.path());
-        byte[] data = event.data();
+        if (add(event.path(), type == EventType.CREATED, event.data(), SequenceCounters.toCarry(event.stat()), null)) {
+            sources.add(event.path());
+        }
+    }
+
+    /**
+     * Adds the write of one source znode to the batch, and returns whether that write is a create.
+     *
+     * @param isNew whether the copy does not have this znode yet
+     */
+    private boolean add(ZnodePath znode, boolean isNew, byte @Nullable [] data, int counter, @Nullable List<Acl> acl)
+            throws InterruptedException {
+        topExists |= znode.equals(plan.from);
+        ZnodePath path = plan.target(znode);
         long bytes = (long) path.value().length() + (data == null ? 0 : data.length);
         if (batch.size() >= BATCH_COUNT || !batch.isEmpty() && batchBytes + bytes > BATCH_BYTES) {
             flush();
         }
         batchBytes += bytes;
-        counters.add(path, plan.depth == null ? SequenceCounters.toCarry(event.stat()) : 0);
-        if (type == EventType.CREATED && !path.isRoot()) {
-            batch.add(new Operation.Create(path.value(), data, CreateMode.PERSISTENT, null));
-            sources.add(event.path());
-        } else {
-            batch.add(new Operation.SetData(path, data, Operation.ANY_VERSION));
-        }
-        copied += type == EventType.CREATED ? 1 : 0;
+        counters.add(path, plan.depth == null ? counter : 0);
+        boolean creates = isNew && !path.isRoot();
+        batch.add(
+                creates
+                        ? new Operation.Create(path.value(), data, CreateMode.PERSISTENT, acl)
+                        : new Operation.SetData(path, data, Operation.ANY_VERSION));
+        copied += isNew ? 1 : 0;
+        return creates;
     }
 
     /**

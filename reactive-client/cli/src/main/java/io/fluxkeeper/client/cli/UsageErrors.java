@@ -49,6 +49,8 @@ final class UsageErrors {
             Map.entry("srvr", "status"),
             Map.entry("ruok", "status"),
             Map.entry("mntr", "status"),
+            Map.entry("undo", "revert"),
+            Map.entry("rollback", "revert"),
             Map.entry("cli", "shell"));
 
     /** Maps an option of another tool, such as zkCli, to a hint that says what to use instead. */

@@ -28,6 +28,8 @@ class CliArchitectureTest {
     static final ArchRule nothingReadsTheWallClock = noClasses()
             .that()
             .doNotHaveSimpleName("RecipeText") // prints the ages of znodes, on which no decision depends
+            .and()
+            .doNotHaveSimpleName("PastPointConverter") // resolves ages and times of day
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()

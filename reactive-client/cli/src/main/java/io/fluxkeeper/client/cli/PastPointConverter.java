@@ -1,0 +1,146 @@
+package io.fluxkeeper.client.cli;
+
+import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.PointInTime;
+import java.time.Clock;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses a point in time. Ages and local times are resolved with this machine's clock and time zone. */
+class PastPointConverter implements ITypeConverter<PastPoint> {
+    private static final Pattern ZXID = Pattern.compile("[0-9]+(:[0-9]+)?");
+    private static final Pattern HOURS_AND_MINUTES = Pattern.compile("([01]?[0-9]|2[0-3]):[0-5][0-9]");
+    private static final Pattern AGE_PART = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?([a-z]+) ?");
+    private static final Pattern AGE = Pattern.compile("(?:" + AGE_PART + "){1,5}");
+
+    /** A time of day. It may have an offset, and its hour may lack the leading zero. */
+    private static final Pattern TIME = Pattern.compile("([0-9]{1,2})(:[0-9:.]+) ?([Zz]|[-+][0-9]{2}(?::?[0-9]{2})?)?");
+
+    private static final Pattern DATE = Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})(?:[Tt ](.+))?");
+
+    /** A time that a peer has just printed must be accepted, even if that peer's clock is slightly ahead. */
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(2);
+
+    private static final long EPOCH_SECONDS_MIN = 1_000_000_000L;
+
+    /** As zxids, today's epoch milliseconds lie in epoch 1, with a counter that no ensemble reaches. */
+    private static final long EPOCH_MILLIS_MIN = 1_400_000_000_000L;
+
+    private final Clock clock;
+
+    PastPointConverter() {
+        this(Clock.system(ZoneId.systemDefault()));
+    }
+
+    PastPointConverter(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** The converter of {@code get --at}, which has always accepted the small zxids of znodes that no leader wrote. */
+    static final class AnyZxid extends PastPointConverter {
+        @Override
+        PastPoint beforeFirstEpoch(Zxid zxid, String doubt) {
+            return new PastPoint(PointInTime.of(zxid), doubt);
+        }
+    }
+
+    @Override
+    public PastPoint convert(String typed) {
+        String text = typed.strip();
+        if (ZXID.matcher(text).matches()) {
+            return zxid(text);
+        }
+        Instant now = clock.instant();
+        Instant time;
+        try {
+            String age = text.replaceFirst(" +ago$", "");
+            time = AGE.matcher(age).matches() ? now.minusMillis(millisOf(age)) : dateOrTime(text);
+        } catch (DateTimeException | IllegalArgumentException malformed) {
+            throw new TypeConversionException("a point in time must be " + PastPoint.FORMS + ", not '" + typed + "'");
+        }
+        if (time.isAfter(now.plus(CLOCK_SKEW))) {
+            throw new TypeConversionException(
+                    "'" + typed + "' is " + time + ", which is in the future; give a time up to "
+                            + Instant.ofEpochMilli(now.toEpochMilli()) + ", or an age such as 10m");
+        }
+        return new PastPoint(PointInTime.ofEpochMillis(Math.max(0, time.toEpochMilli())), null);
+    }
+
+    private PastPoint zxid(String text) {
+        Zxid zxid = new Arguments.ZxidConverter().convert(text);
+        long number = zxid.value();
+        if (text.contains(":")) {
+            return new PastPoint(
+                    PointInTime.of(zxid),
+                    HOURS_AND_MINUTES.matcher(text).matches()
+                            ? text + " was read as a zxid; for a time of day, add the seconds: " + text + ":00"
+                            : null);
+        }
+        if (zxid.epoch() == 1 && number >= EPOCH_MILLIS_MIN) {
+            throw new TypeConversionException(notAZxid(text, "milliseconds", Instant.ofEpochMilli(number)));
+        }
+        if (zxid.epoch() > 0) {
+            return new PastPoint(PointInTime.of(zxid), null);
+        }
+        return beforeFirstEpoch(
+                zxid,
+                number >= EPOCH_SECONDS_MIN
+                        ? notAZxid(text, "seconds", Instant.ofEpochSecond(number))
+                        : "an age must have a unit, such as " + text + "s, " + text + "m or " + text
+                                + "h; a zxid looks like 4:17");
+    }
+
+    /** Handles a number that is too small to be the zxid of a transaction. */
+    PastPoint beforeFirstEpoch(Zxid zxid, String doubt) {
+        throw new TypeConversionException(doubt);
+    }
+
+    private static String notAZxid(String text, String unit, Instant time) {
+        return "a number is read as a zxid, but " + text + " looks like " + unit + " since 1970; for that time, give "
+                + time;
+    }
+
+    private static long millisOf(String age) {
+        long millis = 0;
+        for (Matcher part = AGE_PART.matcher(age); part.find(); ) {
+            long unit = Durations.timeout("1" + part.group(2)).toMillis();
+            millis += Math.round(Double.parseDouble(part.group(1)) * unit);
+        }
+        return millis;
+    }
+
+    private Instant dateOrTime(String text) {
+        Matcher date = DATE.matcher(text);
+        return date.matches()
+                ? timeOn(LocalDate.parse(date.group(1)), Objects.requireNonNullElse(date.group(2), "00:00"))
+                : timeOn(null, text);
+    }
+
+    /** @param date null for today, in the time zone of the text */
+    private Instant timeOn(@Nullable LocalDate date, String text) {
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            throw new DateTimeException(text);
+        }
+        String offset = time.group(3);
+        ZoneId zone = offset == null ? clock.getZone() : ZoneOffset.of(offset.toUpperCase(Locale.ROOT));
+        String hour = time.group(1).length() == 1 ? "0" + time.group(1) : time.group(1);
+        return LocalTime.parse(hour + time.group(2))
+                .atDate(date == null ? LocalDate.now(clock.withZone(zone)) : date)
+                .atZone(zone)
+                .toInstant();
+    }
+}

@@ -1,0 +1,67 @@
+package io.fluxkeeper.client.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.TypeConversionException;
+
+class PastPointConverterTest {
+    private final PastPointConverter converter =
+            new PastPointConverter(Clock.fixed(Instant.parse("2026-01-31T15:00:00Z"), ZoneId.of("Europe/Berlin")));
+
+    @ParameterizedTest
+    @CsvSource({
+        "4:17, 4:17",
+        "14:05, 14:5",
+        "1099511627793, 1:17",
+        "90s, 2026-01-31T14:58:30Z",
+        "1h30m ago, 2026-01-31T13:30:00Z",
+        "10 minutes ago, 2026-01-31T14:50:00Z",
+        "1d, 2026-01-30T15:00:00Z",
+        "999999999d, 1970-01-01T00:00:00Z",
+        "2026-01-31T13:05:00.123Z, 2026-01-31T13:05:00.123Z",
+        "2026-01-31T14:05+02:00, 2026-01-31T12:05:00Z",
+        "2026-01-31 14:05, 2026-01-31T13:05:00Z",
+        "2026-01-31T14:05:09, 2026-01-31T13:05:09Z",
+        "9:05:00, 2026-01-31T08:05:00Z",
+        "2026-01-31, 2026-01-30T23:00:00Z"
+    })
+    void readsEveryFormAndWhatItPrints(String typed, String printed) {
+        assertThat(PastPoint.text(converter.convert(typed).point())).isEqualTo(printed);
+        assertThat(converter.convert(printed).point())
+                .isEqualTo(converter.convert(typed).point());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "16:30:00, in the future",
+        "2027-01-01, in the future",
+        "10, 10m",
+        "1769864700, give 2026-01-31T13:05:00Z",
+        "1769864700000, give 2026-01-31T13:05:00Z",
+        "99999999999999999999, a zxid must",
+        "10 ago, must be an age",
+        "2 months, must be an age",
+        "-10m, must be an age",
+        "2026-02-30, must be an age",
+        "25:00:00, must be an age",
+        "'', must be an age"
+    })
+    void saysWhatIsAllowed(String typed, String message) {
+        assertThatThrownBy(() -> converter.convert(typed))
+                .isInstanceOf(TypeConversionException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void getStillTakesSmallZxids() {
+        assertThat(PastPoint.text(new PastPointConverter.AnyZxid().convert("10").point()))
+                .isEqualTo("0:10");
+    }
+}
