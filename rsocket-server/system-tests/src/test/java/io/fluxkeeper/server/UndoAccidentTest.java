@@ -17,10 +17,12 @@ import io.fluxkeeper.server.operator.CommandLines;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
@@ -43,6 +45,7 @@ class UndoAccidentTest {
     private static final String ANNA = "anna:secret";
 
     @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void oneCommandBringsBackTenThousandProtectedZnodes(@TempDir Path data) {
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble(data)) {
             CommandLines cli = new CommandLines(peer.address());
