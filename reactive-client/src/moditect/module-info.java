@@ -32,6 +32,7 @@ open module io.fluxkeeper.client {
     exports io.fluxkeeper.client.connection;
     exports io.fluxkeeper.client.inspect;
     exports io.fluxkeeper.client.options;
+    exports io.fluxkeeper.client.past;
     exports io.fluxkeeper.client.recipe;
     exports io.fluxkeeper.client.recipe.barrier;
     exports io.fluxkeeper.client.recipe.config;

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.support.TypedCodec;
@@ -109,7 +110,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
 
     /** Reads how far back the past of a subtree reaches. The path need not exist. */
     public Mono<ServerReply.Reach> pastReach(String path) {
-        return root.checked(() -> new PastPages(session, root.resolve(path)).reach());
+        return root.checked(() -> PastPages.of(session, root.resolve(path)).reach());
     }
 
     /** Returns the operations that manage the ensemble. */

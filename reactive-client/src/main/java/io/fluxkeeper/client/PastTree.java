@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * The tree as it was at one point in time; see {@link FluxkeeperClient#asOf(Instant)}. Ephemeral znodes and {@code /zookeeper} have
@@ -97,12 +99,11 @@ public final class PastTree {
      */
     public Mono<Revert> previewRevert(String path, boolean reopen) {
         return root.checked(() -> {
-            Flux<ServerReply.Past> pages = pages(path).all(at, null, true, true);
+            PastPages pages = pages(path);
             return Mono.defer(() -> {
                         RevertPlanner planner = new RevertPlanner(
                                 Math.min(REVERT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 3), reopen);
-                        return pages.doOnNext(planner::add)
-                                .last()
+                        return pages.addTo(planner, at, Schedulers.immediate())
                                 .map(last -> new Revert(client.withoutRoot(), root, last.at(), planner.plan()));
                     })
                     .onErrorMap(
@@ -111,7 +112,7 @@ public final class PastTree {
     }
 
     private PastPages pages(String path) {
-        return new PastPages(session, root.resolve(path));
+        return PastPages.of(session, root.resolve(path));
     }
 
     /** The znode itself is always on the first page, if it existed. */

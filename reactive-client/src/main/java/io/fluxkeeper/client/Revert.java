@@ -1,13 +1,12 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.past.RevertWriter;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertStep;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -72,37 +71,15 @@ public final class Revert {
      * {@link #at} has the rest.
      */
     public Flux<Progress> applyWithProgress() {
-        return root.relative(Flux.range(0, transactions())
-                .concatMap(this::applyOne, 0)
-                .map(zxid -> new Progress(1, new Zxid(zxid.value() - 1)))
+        return root.relative(new RevertWriter(plan, this::submit)
+                .apply()
+                .map(zxid -> new Progress(1, RevertWriter.before(zxid)))
                 .scan((earlier, next) -> new Progress(earlier.applied() + 1, earlier.before())));
     }
 
-    private Mono<Zxid> applyOne(int index) {
-        RevertPlan.Transaction transaction = plan.transactions().get(index);
-        Mono<Zxid> applied = transaction.conditions().isEmpty()
-                ? absolute.raw().multi(transaction.operations()).map(ServerReply.MultiDone::zxid)
-                : absolute.raw()
-                        .when(transaction.conditions(), transaction.operations(), List.of())
-                        .map(chosen -> {
-                            if (!chosen.held()) {
-                                throw conflict(index, chosen.zxid(), null);
-                            }
-                            return chosen.zxid();
-                        });
-        return applied.onErrorMap(
-                RefusedException.class,
-                refused -> RevertPlan.isConflict(refused.code())
-                        ? conflict(index, refused.zxid(), refused.path())
-                        : refused);
-    }
-
-    private BadVersionException conflict(int applied, Zxid zxid, @Nullable String path) {
-        String message = (path == null ? "a znode" : path) + " has changed since the preview, so "
-                + (applied == 0
-                        ? "nothing was reverted"
-                        : "the revert stopped after " + applied + " of " + transactions() + " transactions");
-        return new BadVersionException(
-                new ServerReply.Refused(zxid, ErrorCode.BAD_VERSION, path, message, null, null, null, null));
+    private Mono<? extends ServerReply> submit(RevertPlan.Transaction transaction) {
+        return transaction.conditions().isEmpty()
+                ? absolute.raw().multi(transaction.operations())
+                : absolute.raw().when(transaction.conditions(), transaction.operations(), List.of());
     }
 }

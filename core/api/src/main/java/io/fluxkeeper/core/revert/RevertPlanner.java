@@ -76,14 +76,34 @@ public final class RevertPlanner {
                         missing + " does not exist any more: revert that path instead, or create it first");
             }
             bytes += ServerReply.Past.bytesOf(entry);
-            if (bytes > bytesMax) {
-                throw failure(
-                        ErrorCode.REPLY_TOO_LARGE,
-                        entry.path(),
-                        "the changes to revert take more than " + (bytesMax >> 20)
-                                + " MiB: revert smaller subtrees, one at a time");
-            }
+            requireWithinLimit(bytes, entry.path());
             nodes.put(entry.path(), new Node(entry));
+        }
+    }
+
+    /**
+     * Checks a page before the rest of its values is read, so that a value that cannot fit is never loaded.
+     *
+     * @throws RevertException if the whole values would exceed the limit
+     */
+    public void requireRoomFor(ServerReply.Past page) {
+        long total = bytes;
+        for (PastEntry entry : page.entries()) {
+            PastZnode then = entry.then();
+            if (then != null && then.data() != null) {
+                total += then.stat().dataLength();
+                requireWithinLimit(total, entry.path());
+            }
+        }
+    }
+
+    private void requireWithinLimit(long total, ZnodePath path) {
+        if (total > bytesMax) {
+            throw failure(
+                    ErrorCode.REPLY_TOO_LARGE,
+                    path,
+                    "the changes to revert take more than " + (bytesMax >> 20)
+                            + " MiB: revert smaller subtrees, one at a time");
         }
     }
 

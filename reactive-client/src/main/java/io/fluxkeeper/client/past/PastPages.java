@@ -1,5 +1,8 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.past;
 
+import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -9,6 +12,8 @@ import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.RevertException;
+import io.fluxkeeper.core.revert.RevertPlanner;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -16,35 +21,85 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** Reads the pages of {@code subtree.past} for an absolute path. */
-record PastPages(ClientSession session, ZnodePath path) {
-    Mono<ServerReply.Reach> reach() {
-        return read(
-                        Freshness.linearizable(),
-                        stamp -> new ClientRequest.GetPast(path, null, null, false, null, 0, 0, stamp))
+public record PastPages(Source source, ZnodePath path) {
+    /** Sends a read to a peer, and signals a rejection as a {@link RefusedException}. */
+    @FunctionalInterface
+    public interface Source {
+        Mono<ServerReply.Past> read(boolean linearizable, Function<ReadStamp, ClientRequest.GetPast> request);
+    }
+
+    /** Reads through a client's session. */
+    public static PastPages of(ClientSession session, ZnodePath path) {
+        return new PastPages(
+                (linearizable, request) -> session.read(
+                        Routes.SUBTREE_PAST, linearizable ? Freshness.linearizable() : Freshness.local(), request),
+                path);
+    }
+
+    public Mono<ServerReply.Reach> reach() {
+        return one(new ClientRequest.GetPast(path, null, null, false, null, 0, 0, ReadStamp.NONE))
                 .map(ServerReply.Past::reach);
     }
 
     /**
-     * Streams the pages, with whole values if {@code data} is set. The first read is linearizable, because a lagging peer would
-     * reject a recent zxid, or miss the changes just before a recent time.
+     * Reads a single page, whose values may be cut. The read is linearizable, because a lagging peer would reject a recent zxid, or
+     * miss the changes just before a recent time.
+     */
+    public Mono<ServerReply.Past> one(ClientRequest.GetPast page) {
+        return read(
+                true,
+                stamp -> new ClientRequest.GetPast(
+                        page.path(),
+                        page.at(),
+                        page.depth(),
+                        page.changed(),
+                        page.after(),
+                        page.offset(),
+                        page.length(),
+                        stamp));
+    }
+
+    /**
+     * Streams the pages, with whole values if {@code data} is set.
      *
      * @throws IllegalArgumentException if the depth is negative
      */
-    Flux<ServerReply.Past> all(PointInTime at, @Nullable Integer depth, boolean changed, boolean data) {
-        Integer length = data ? null : 0;
-        new ClientRequest.GetPast(path, at, depth, changed, null, 0, length, ReadStamp.NONE); // validates the arguments
-        return read(
-                        Freshness.linearizable(),
-                        stamp -> new ClientRequest.GetPast(path, at, depth, changed, null, 0, length, stamp))
+    public Flux<ServerReply.Past> all(PointInTime at, @Nullable Integer depth, boolean changed, boolean data) {
+        return data
+                ? pages(at, depth, changed, null).concatMap(this::withWholeValues, 0)
+                : pages(at, depth, changed, 0);
+    }
+
+    /**
+     * Adds all changes since a point to the planner, and emits the last page. Fails with a {@link RevertException} if the planner
+     * rejects a page.
+     *
+     * @param scheduler runs the planner
+     */
+    public Mono<ServerReply.Past> addTo(RevertPlanner planner, PointInTime at, Scheduler scheduler) {
+        return pages(at, null, true, null)
+                .concatMap(
+                        page -> Mono.fromRunnable(() -> planner.requireRoomFor(page))
+                                .subscribeOn(scheduler)
+                                .then(withWholeValues(page))
+                                .publishOn(scheduler)
+                                .doOnNext(planner::add),
+                        0)
+                .last();
+    }
+
+    private Flux<ServerReply.Past> pages(
+            PointInTime at, @Nullable Integer depth, boolean changed, @Nullable Integer length) {
+        return one(new ClientRequest.GetPast(path, at, depth, changed, null, 0, length, ReadStamp.NONE))
                 .expand(page -> page.next() == null
                         ? Mono.empty()
                         : readAfter(
                                 page,
                                 stamp -> new ClientRequest.GetPast(
-                                        path, page.at(), depth, changed, page.next(), 0, length, stamp)))
-                .concatMap(page -> data ? withWholeValues(page) : Mono.just(page), 0);
+                                        path, page.at(), depth, changed, page.next(), 0, length, stamp)));
     }
 
     private Mono<ServerReply.Past> withWholeValues(ServerReply.Past page) {
@@ -88,7 +143,7 @@ record PastPages(ClientSession session, ZnodePath path) {
     /** Reads more of the state that an earlier page showed. */
     private Mono<ServerReply.Past> readAfter(
             ServerReply.Past earlier, Function<ReadStamp, ClientRequest.GetPast> request) {
-        return read(Freshness.local(), request).map(page -> {
+        return read(false, request).map(page -> {
             if (!page.at().equals(earlier.at())) {
                 throw incomplete(
                         page, "the leader's clock went back during the read; name the point in time by a zxid");
@@ -102,8 +157,8 @@ record PastPages(ClientSession session, ZnodePath path) {
                 ServerReply.Refused.at(page.zxid(), ErrorCode.PAST_INCOMPLETE, path.value(), message));
     }
 
-    private Mono<ServerReply.Past> read(Freshness freshness, Function<ReadStamp, ClientRequest.GetPast> request) {
-        return session.read(Routes.SUBTREE_PAST, freshness, request).onErrorMap(PastPages::explained);
+    private Mono<ServerReply.Past> read(boolean linearizable, Function<ReadStamp, ClientRequest.GetPast> request) {
+        return source.read(linearizable, request).onErrorMap(PastPages::explained);
     }
 
     private static Throwable explained(Throwable failure) {
