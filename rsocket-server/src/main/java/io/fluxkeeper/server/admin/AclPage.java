@@ -55,6 +55,7 @@ public record AclPage(AdminQuery adminQuery) implements AdminEndpoint {
         ConditionalWrite write = new ConditionalWrite(adminQuery, change);
         Operation set = AdminRequestException.validated(
                 () -> new Operation.SetAcl(path, AclFormat.parseLines(change.text(BODY_BYTES_MAX)), write.version()));
-        return write.submit(path, set).map(result -> ZnodePage.stat(path, ((OperationResult.AclSet) result).stat()));
+        return write.submit(path, set)
+                .map(done -> ZnodePage.stat(path, ((OperationResult.AclSet) done.result()).stat()));
     }
 }

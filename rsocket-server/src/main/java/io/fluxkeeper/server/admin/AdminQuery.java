@@ -23,7 +23,7 @@ import reactor.core.scheduler.Scheduler;
 /** Sends requests to the local replica on behalf of an operator, bypassing ACLs. */
 public final class AdminQuery {
     private static final byte[] NO_PASSWORD = {};
-    private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
+    static final List<Identity> OPERATOR = List.of(Identity.SUPER);
 
     private final FrontServices front;
     private final Scheduler scheduler;
@@ -47,6 +47,11 @@ public final class AdminQuery {
         return submit((number, handle) -> new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, who));
     }
 
+    /** Like {@link #submit(ClientRequest, List)}, but emits the replica's rejection as a reply. */
+    Mono<ServerReply> replyTo(ClientRequest request, List<Identity> who) {
+        return reply((number, handle) -> new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, who));
+    }
+
     /** Returns the statistics for ZooKeeper-compatible monitoring. */
     public Mono<ServerReply.Overview> overview() {
         return submit((number, handle) ->
@@ -55,13 +60,15 @@ public final class AdminQuery {
     }
 
     private Mono<ServerReply> submit(BiFunction<Long, ReplyHandle, ReplicaInput> input) {
+        return reply(input)
+                .flatMap(reply ->
+                        reply instanceof ServerReply.Refused refused ? Mono.error(errorOf(refused)) : Mono.just(reply));
+    }
+
+    private Mono<ServerReply> reply(BiFunction<Long, ReplyHandle, ReplicaInput> input) {
         return LocalRequests.submit(front, input)
                 .switchIfEmpty(Mono.error(AdminQuery::tooBusy))
-                .publishOn(scheduler)
-                .flatMap(reply -> reply instanceof ServerReply.Refused refused
-                        ? Mono.error(
-                                new AdminEndpoint.AdminRequestException(statusOf(refused.code()), refused.message()))
-                        : Mono.just(reply));
+                .publishOn(scheduler);
     }
 
     /** Runs a quick read of the tree or the sessions on the replica thread. Empty if the reader returns null. */
@@ -97,12 +104,17 @@ public final class AdminQuery {
                 .switchIfEmpty(Mono.error(() -> AdminEndpoint.AdminRequestException.noZnode(path)));
     }
 
+    static AdminEndpoint.AdminRequestException errorOf(ServerReply.Refused refused) {
+        return new AdminEndpoint.AdminRequestException(statusOf(refused.code()), refused.message());
+    }
+
     static HttpResponseStatus statusOf(ErrorCode code) {
         return switch (code) {
             case NO_NODE -> HttpResponseStatus.NOT_FOUND;
             case NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_CHILDREN_FOR_EPHEMERALS, VALUE_CHANGED ->
                 HttpResponseStatus.CONFLICT;
             case NO_AUTH -> HttpResponseStatus.FORBIDDEN;
+            case PAST_INCOMPLETE -> HttpResponseStatus.GONE;
             case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
             case OUTCOME_UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
             default -> code.passes() ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpResponseStatus.BAD_REQUEST;

@@ -1,8 +1,11 @@
 package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +42,7 @@ public final class AdminRequest {
      */
     String forAudit() {
         StringJoiner kept = new StringJoiner("&", "?", "").setEmptyValue("");
-        for (String name : List.of("path", "recursive", "program")) {
+        for (String name : List.of("path", "recursive", "program", "at", "reopen")) {
             parameters.getOrDefault(name, List.of()).stream()
                     .findFirst()
                     .ifPresent(value -> kept.add(name + "=" + value));
@@ -82,6 +85,34 @@ public final class AdminRequest {
     ZnodePath znode(String name) {
         String text = text(name);
         return AdminEndpoint.AdminRequestException.validated(() -> new ZnodePath(text == null ? "/" : text));
+    }
+
+    /** Like {@link #znode}, for a request that must not apply to the whole tree by accident. */
+    ZnodePath requiredZnode(String name) {
+        required(name);
+        return znode(name);
+    }
+
+    /** Parses a required parameter as {@code EPOCH:COUNTER}, or as an ISO 8601 time with an offset. */
+    PointInTime pointInTime(String name) {
+        String text = required(name);
+        try {
+            return text.matches("[0-9]+:[0-9]+")
+                    ? PointInTime.of(Zxid.parse(text))
+                    : PointInTime.ofEpochMillis(
+                            OffsetDateTime.parse(text).toInstant().toEpochMilli());
+        } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrong) {
+            throw new AdminEndpoint.AdminRequestException(
+                    name + " must be a zxid like 4:17 or a time like 2026-05-04T09:30:00Z, not \"" + text + "\"");
+        }
+    }
+
+    private String required(String name) {
+        String text = text(name);
+        if (text == null) {
+            throw new AdminEndpoint.AdminRequestException("the parameter " + name + " is required");
+        }
+        return text;
     }
 
     /**

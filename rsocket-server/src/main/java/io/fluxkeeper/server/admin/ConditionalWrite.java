@@ -19,6 +19,9 @@ import reactor.core.publisher.Mono;
  * at 0.
  */
 record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
+    /** The transaction of a write, and the result of its last operation. */
+    record Applied(Zxid zxid, OperationResult result) {}
+
     int version() {
         int version =
                 (int) change.query().number("version", Integer.MIN_VALUE, Integer.MAX_VALUE, Operation.ANY_VERSION);
@@ -26,11 +29,12 @@ record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
                 .version();
     }
 
-    /** Applies the operations atomically if the znode has the expected czxid, and returns the last result. */
-    Mono<OperationResult> submit(ZnodePath path, Operation... operations) {
-        Mono<OperationResult> plain = adminQuery
+    /** Applies the operations atomically if the znode has the expected czxid. */
+    Mono<Applied> submit(ZnodePath path, Operation... operations) {
+        Mono<Applied> plain = adminQuery
                 .submit(new ClientRequest.Multi(List.of(operations), null), change.who())
-                .map(reply -> ((ServerReply.MultiDone) reply).results().get(operations.length - 1));
+                .map(reply -> new Applied(
+                        reply.zxid(), ((ServerReply.MultiDone) reply).results().get(operations.length - 1)));
         Zxid created = change.query().zxid("czxid");
         if (created == null) {
             return plain;
@@ -41,7 +45,7 @@ record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
                 .submit(new ClientRequest.When(same, List.of(operations), orGone, null), change.who())
                 .cast(ServerReply.Chosen.class)
                 .filter(ServerReply.Chosen::held)
-                .map(chosen -> chosen.results().get(operations.length - 1))
+                .map(chosen -> new Applied(chosen.zxid(), chosen.results().get(operations.length - 1)))
                 .onErrorResume(
                         AdminRequestException.having(HttpResponseStatus.NOT_IMPLEMENTED),
                         noConditions -> hasCzxid(path, created).flatMap(still -> still ? plain : Mono.empty()))

@@ -66,6 +66,13 @@ final class PeerJson {
         return json;
     }
 
+    static String type(Stat stat, boolean container, @Nullable Long ttlMillis) {
+        if (stat.ephemeralOwner().value() != 0) {
+            return "ephemeral";
+        }
+        return container ? "container" : ttlMillis == null ? "persistent" : "ttl";
+    }
+
     /** Decodes the data; null if it is not UTF-8. */
     static @Nullable String text(byte[] data) {
         try {

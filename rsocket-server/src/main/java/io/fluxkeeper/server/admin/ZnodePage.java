@@ -31,7 +31,9 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
      */
     private static final int DATA_BYTES_MAX = 256 << 10;
 
-    private record SubtreeDeleted(String path, int deleted, boolean more) {}
+    private record Deleted(String path, String zxid) {}
+
+    private record SubtreeDeleted(String path, int deleted, boolean more, String zxid) {}
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
@@ -60,16 +62,9 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
         json.put("text", data != null && whole ? PeerJson.text(data) : null);
         json.put("data", data == null ? null : Base64.getEncoder().encodeToString(data));
         json.put("whole", whole);
-        json.put("type", typeOf(znode));
+        json.put("type", PeerJson.type(znode.stat(), znode.container(), znode.ttlMillis()));
         json.put("ttlMillis", znode.ttlMillis());
         return json;
-    }
-
-    private static String typeOf(ReplicaInspector.ZnodeInfo znode) {
-        if (znode.stat().ephemeralOwner().value() != 0) {
-            return "ephemeral";
-        }
-        return znode.container() ? "container" : znode.ttlMillis() == null ? "persistent" : "ttl";
     }
 
     @Override
@@ -87,7 +82,7 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
         if (change.method().equals(HttpMethod.PUT)) {
             change.query().allowOnly(Set.of("path", "version", "czxid"));
             return write.submit(path, new Operation.SetData(path, change.body(), write.version()))
-                    .map(result -> stat(path, ((OperationResult.DataSet) result).stat()));
+                    .map(done -> stat(path, ((OperationResult.DataSet) done.result()).stat()));
         }
         if (change.method().equals(HttpMethod.DELETE)) {
             return delete(path, write, change.query());
@@ -99,11 +94,18 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
         query.allowOnly(Set.of("path", "version", "czxid", "recursive"));
         if (query.number("recursive", 0, 1, 0) == 0) {
             return write.submit(path, new Operation.Delete(path, write.version()))
-                    .map(result -> AdminResponse.json(Map.of("path", path.value())));
+                    .map(done -> AdminResponse.json(
+                            new Deleted(path.value(), done.zxid().toString())));
         }
         return write.submit(path, new Operation.Check(path, write.version()), new Operation.DeleteSubtree(path, false))
-                .cast(OperationResult.SubtreeDeleted.class)
-                .map(part -> AdminResponse.json(new SubtreeDeleted(path.value(), part.deleted(), part.more())));
+                .map(done -> {
+                    OperationResult.SubtreeDeleted part = (OperationResult.SubtreeDeleted) done.result();
+                    return AdminResponse.json(new SubtreeDeleted(
+                            path.value(),
+                            part.deleted(),
+                            part.more(),
+                            done.zxid().toString()));
+                });
     }
 
     private Mono<AdminResponse> create(ZnodePath path, AdminWrite change) {

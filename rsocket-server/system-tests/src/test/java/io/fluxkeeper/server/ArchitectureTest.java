@@ -36,6 +36,9 @@ class ArchitectureTest {
             .and()
             .haveNameNotMatching(".*admin.(LocalAdminClient|UsersPage|QuotasPage)") // reuse the client's admin API
             .and()
+            // These share the client's paging of the past, and its writing of a revert.
+            .haveNameNotMatching(".*admin.(LocalPast|PastPage|RevertPage|RevertRun|DeletionSearch)")
+            .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.tool.AdminPortOptions") // reads the user's contexts
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.EmbeddedEnsemble") // changes membership as an operator

@@ -13,6 +13,9 @@ final class AdminFloods {
     /** The longest path that fits in a request line. */
     private static final String LONG_PATH = "/" + "p".repeat(3_900);
 
+    /** A time after the last transaction, which stays readable after a purge. */
+    private static final String PRESENT = "2999-01-01T00:00:00Z";
+
     private AdminFloods() {}
 
     static List<Flood> all() {
@@ -41,6 +44,14 @@ final class AdminFloods {
         rows.add(row("/znodes", true, "GET ?path=" + WIDE));
         rows.add(row("/znode", true, "GET ?path=" + BIG).on(90));
         rows.add(row("/history", true, "GET ?limit=1&path=" + BIG).on(90));
+        rows.add(row("/past", true, "GET ?at=" + PRESENT + "&path=" + WIDE).on(90));
+        rows.add(row("/past", true, "GET ?limit=1&at=" + PRESENT + "&path=" + BIG)
+                .on(90));
+        // The plan deletes all of /flood, and is discarded because of its code. A purge would cut this past off.
+        rows.add(row("/revert", false, "POST ?code=0&path=/flood&at=1:2").on(90));
+        rows.add(row("/past", true, "DELETE ?path=" + LONG_PATH.substring(0, 2_000)));
+        rows.add(row("/revert", true, "GET ?path=/flood&at=" + PRESENT).on(90));
+        rows.add(row("/deletion", false, "GET ?path=" + WIDE).on(90));
         rows.add(row("/children", true, "GET ?path=" + WIDE));
         rows.add(row("/count", true, "GET ?path=/"));
         rows.add(row("/connection", false, "GET ?id=" + Long.MAX_VALUE));

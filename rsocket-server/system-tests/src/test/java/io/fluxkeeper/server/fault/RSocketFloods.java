@@ -135,6 +135,14 @@ final class RSocketFloods {
                         "longest path",
                         s -> "{" + stamp(s) + ",'when':[{'is':'exists','path':'/'}],'then':[{'op':'delete','path':'"
                                 + s.longestPath() + "'}]}"),
+                refused(
+                        "znode.multi",
+                        "purge of long paths, without permission",
+                        s -> "{'operations':[{'op':'purge','path':'" + recipe(s) + s.unique() + "'}]}"),
+                refused(
+                        "znode.multi",
+                        "purge of the longest path",
+                        s -> "{'operations':[{'op':'purge','path':'" + s.longestPath() + "/'}]}"),
                 accepted("acl.set", "longest ACL", s -> "{'path':'" + LONG_ACL + "'," + IP_ACL + "}")
                         .times(200),
                 refused("acl.set", "longest path", s -> "{" + stamp(s) + ",'path':'" + s.longestPath() + "'}"),
@@ -184,6 +192,13 @@ final class RSocketFloods {
                 accepted("znode.history", "largest data", s -> at(BIG)).on(48),
                 accepted("znode.history", "longest scan", s -> at("/none")),
                 refused("znode.history", "no permission", s -> at(CLOSED)),
+                accepted("subtree.past", "largest page", s -> past(WIDE)).on(48),
+                accepted("subtree.past", "long paths", s -> past(LONG_NAMES)).on(16),
+                accepted("subtree.past", "largest data, on many connections", s -> past(BIG))
+                        .on(400)
+                        .times(2),
+                refused("subtree.past", "longest path", s -> past(s.longestPath() + "/"))
+                        .on(24),
                 accepted("acl.get", "longest ACL", s -> at(LONG_ACL)).on(24),
                 refused("acl.get", "longest path", s -> at(s.longestPath())));
     }
@@ -436,6 +451,11 @@ final class RSocketFloods {
 
     private static String at(String path) {
         return "{'path':'" + path + "'}";
+    }
+
+    /** Asks for a time after the last transaction, which stays readable after a purge. */
+    private static String past(String path) {
+        return "{'path':'" + path + "','at':{'timeMillis':32000000000000}}";
     }
 
     private static String child(Flood.Sender s) {

@@ -1,0 +1,33 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
+import java.util.Set;
+import reactor.core.publisher.Mono;
+
+/** {@code /deletion?path=/a&zxid=4:17}: the point before the deletion of a subtree began; see {@link DeletionSearch}. */
+public record DeletionPage(LocalPast past) implements AdminEndpoint {
+    private record Found(String path, String at, long znodes) {}
+
+    @Override
+    public Duration timeout() {
+        return LocalPast.READ_TIMEOUT.plusSeconds(1);
+    }
+
+    @Override
+    public Mono<AdminResponse> answer(AdminRequest query) {
+        query.allowOnly(Set.of("path", "zxid"));
+        ZnodePath path = query.requiredZnode("path");
+        Zxid deleted = query.zxid("zxid");
+        if (Zxid.ZERO.equals(deleted)) {
+            throw new AdminRequestException("zxid must be that of the transaction that deleted " + path);
+        }
+        return past.exclusively(() -> LocalPast.bounded(DeletionSearch.find(past.pages(path), deleted)))
+                .map(start -> AdminResponse.json(new Found(path.value(), PastJson.point(start.at()), start.znodes())))
+                .switchIfEmpty(Mono.error(() -> new AdminRequestException(
+                        HttpResponseStatus.NOT_FOUND,
+                        "found no deletion of " + path + " in its past; choose a point at which it existed")));
+    }
+}

@@ -1,0 +1,63 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastZnode;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the JSON for points in time and for past znodes. */
+final class PastJson {
+    private PastJson() {}
+
+    /** Formats a point as {@link AdminRequest#pointInTime} parses it. */
+    static String point(PointInTime at) {
+        Zxid zxid = at.zxid();
+        return zxid == null
+                ? Instant.ofEpochMilli(Objects.requireNonNull(at.timeMillis())).toString()
+                : zxid.toString();
+    }
+
+    static Map<String, @Nullable Object> reach(ServerReply.Reach reach) {
+        ZnodePath limitedBy = reach.limitedBy();
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("zxid", reach.zxid().toString());
+        json.put("timeMillis", reach.timeMillis());
+        json.put("limitedBy", limitedBy == null ? null : limitedBy.value());
+        return json;
+    }
+
+    /** @param compared whether the entry was read with its changes, and so describes the current znode too */
+    static Map<String, @Nullable Object> entry(PastEntry entry, boolean compared) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("path", entry.path().value());
+        json.put("status", entry.status().name());
+        json.put("then", znode(entry.then()));
+        if (compared) {
+            json.put("now", znode(entry.now()));
+            json.put("sameData", entry.sameData());
+        }
+        return json;
+    }
+
+    private static @Nullable Map<String, @Nullable Object> znode(@Nullable PastZnode znode) {
+        if (znode == null) {
+            return null;
+        }
+        byte[] data = znode.data();
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("stat", PeerJson.stat(znode.stat()));
+        json.put("type", PeerJson.type(znode.stat(), znode.container(), znode.ttlMillis()));
+        json.put("ttlMillis", znode.ttlMillis());
+        json.put("acl", PeerJson.acl(znode.acl()));
+        json.put("data", data == null ? null : Base64.getEncoder().encodeToString(data));
+        return json;
+    }
+}

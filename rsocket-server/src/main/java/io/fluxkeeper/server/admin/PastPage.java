@@ -1,0 +1,95 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.netty.handler.codec.http.HttpMethod;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * {@code /past?path=/a&at=4:17}: how far back a subtree's past reaches, and one page of the subtree as it was, or of its differences
+ * from today. DELETE purges the subtree's past.
+ */
+public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEndpoint {
+    /** The maximum bytes of znode data in one response. Each entry gets an equal share. */
+    private static final int DATA_BYTES_MAX = 256 << 10;
+
+    private static final int ITEMS_MAX = 100;
+
+    @Override
+    public Duration timeout() {
+        return LocalPast.READ_TIMEOUT.plusSeconds(1);
+    }
+
+    @Override
+    public Mono<AdminResponse> answer(AdminRequest query) {
+        query.allowOnly(Set.of("path", "at", "depth", "changed", "after", "limit", "offset"));
+        ZnodePath path = query.znode("path");
+        PointInTime at = query.text("at") == null ? null : query.pointInTime("at");
+        int depth = (int) query.number("depth", 0, Integer.MAX_VALUE, -1);
+        boolean changed = query.number("changed", 0, 1, 0) == 1;
+        int limit = (int) query.number("limit", 1, ITEMS_MAX, ITEMS_MAX);
+        int offset = (int) query.number("offset", 0, Integer.MAX_VALUE, 0);
+        ClientRequest.GetPast request = AdminRequestException.validated(() -> new ClientRequest.GetPast(
+                path,
+                at,
+                depth < 0 ? null : depth,
+                changed,
+                query.text("after"),
+                offset,
+                DATA_BYTES_MAX / limit,
+                ReadStamp.NONE));
+        return LocalPast.bounded(past.pages(path).one(request))
+                .map(page -> AdminResponse.json(json(page, changed, limit)));
+    }
+
+    private static Map<String, @Nullable Object> json(ServerReply.Past page, boolean changed, int limit) {
+        List<PastEntry> all = page.entries().stream()
+                .filter(entry -> !changed || entry.differs())
+                .toList();
+        ZnodePath missing = page.missing();
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("at", PastJson.point(page.at()));
+        json.put("now", System.currentTimeMillis());
+        json.put("reach", PastJson.reach(page.reach()));
+        json.put("missing", missing == null ? null : missing.value());
+        json.put(
+                "items",
+                all.stream()
+                        .limit(limit)
+                        .map(entry -> PastJson.entry(entry, changed))
+                        .toList());
+        json.put("next", all.size() > limit ? all.get(limit - 1).path().value() : page.next());
+        return json;
+    }
+
+    @Override
+    public boolean canChange() {
+        return true;
+    }
+
+    @Override
+    public Mono<AdminResponse> change(AdminWrite change) {
+        if (!change.method().equals(HttpMethod.DELETE)) {
+            throw change.wrongMethod("GET and DELETE");
+        }
+        change.query().allowOnly(Set.of("path"));
+        ZnodePath path = change.query().requiredZnode("path");
+        return adminQuery
+                .submit(new ClientRequest.Multi(List.of(new RecipeOperation.Purge(path)), null), change.who())
+                .map(reply ->
+                        AdminResponse.json(new Purged(path.value(), reply.zxid().toString())));
+    }
+
+    private record Purged(String path, String zxid) {}
+}

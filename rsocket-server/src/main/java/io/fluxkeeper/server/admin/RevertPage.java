@@ -1,0 +1,142 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.revert.RevertException;
+import io.fluxkeeper.core.revert.RevertPlan;
+import io.fluxkeeper.core.revert.RevertPlanner;
+import io.fluxkeeper.core.revert.RevertStep;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * {@code /revert?path=/a&at=4:17}: previews a revert. POST applies it. The peer keeps nothing between the two: POST plans again, and
+ * writes only if the new plan has the {@code code} of the preview.
+ */
+public record RevertPage(LocalPast past) implements AdminEndpoint {
+    /** The limit on a plan, as {@link RevertPlanner} counts it. About 16,000 small znodes fit. */
+    private static final long PLAN_BYTES_MAX = 16 << 20;
+
+    /** The limit on the steps that a preview lists, and separately on the steps with a note. */
+    private static final int STEPS_MAX = 100;
+
+    /** @param read the last transaction that the plan has seen */
+    private record Planned(PointInTime at, Zxid read, RevertPlan plan) {}
+
+    private record Step(
+            String path,
+            RevertStep.Action action,
+            boolean data,
+            boolean acl,
+            @Nullable String note) {}
+
+    private record Preview(
+            String path,
+            String at,
+            String code,
+            int transactions,
+            Map<RevertStep.Action, Integer> counts,
+            List<Step> steps,
+            int noteCount,
+            List<Step> notes) {}
+
+    /** This exceeds the limits on planning and writing, whose errors say more than the port's. */
+    @Override
+    public Duration timeout() {
+        return LocalPast.READ_TIMEOUT.plus(RevertRun.TIMEOUT).plusSeconds(1);
+    }
+
+    @Override
+    public Mono<AdminResponse> answer(AdminRequest query) {
+        query.allowOnly(Set.of("path", "at", "reopen"));
+        ZnodePath path = query.requiredZnode("path");
+        Mono<Planned> planning = plan(path, query);
+        return past.exclusively(() -> planning.map(planned -> AdminResponse.json(preview(path, planned))));
+    }
+
+    @Override
+    public boolean canChange() {
+        return true;
+    }
+
+    @Override
+    public Mono<AdminResponse> change(AdminWrite change) {
+        if (!change.method().equals(HttpMethod.POST)) {
+            throw change.wrongMethod("GET and POST");
+        }
+        AdminRequest query = change.query();
+        query.allowOnly(Set.of("path", "at", "reopen", "code"));
+        Mono<Planned> planning = plan(query.requiredZnode("path"), query);
+        String code = query.text("code");
+        if (code == null) {
+            throw new AdminRequestException("the parameter code is required; GET /revert returns it with the preview");
+        }
+        return past.exclusively(() -> planning.flatMap(planned -> {
+            if (!planned.plan().code().equals(code)) {
+                throw new AdminRequestException(
+                        HttpResponseStatus.CONFLICT,
+                        "the subtree has changed since the preview, so nothing was reverted; preview the revert again");
+            }
+            return new RevertRun(planned.plan(), planned.read()).apply(request -> past.submit(request, change.who()));
+        }));
+    }
+
+    private Mono<Planned> plan(ZnodePath path, AdminRequest query) {
+        PointInTime at = query.pointInTime("at");
+        boolean reopen = query.number("reopen", 0, 1, 0) == 1;
+        return LocalPast.bounded(Mono.defer(() -> {
+                    RevertPlanner planner = new RevertPlanner(PLAN_BYTES_MAX, reopen);
+                    // Packing and hashing a large plan would delay the probes that share this port's event loop.
+                    return past.pages(path)
+                            .addTo(planner, at, Schedulers.boundedElastic())
+                            .publishOn(Schedulers.boundedElastic())
+                            .map(last -> new Planned(last.at(), last.zxid(), planner.plan()));
+                }))
+                .onErrorMap(RevertException.class, RevertPage::errorOf);
+    }
+
+    private static AdminRequestException errorOf(RevertException impossible) {
+        return impossible.refused().code() == ErrorCode.REPLY_TOO_LARGE
+                ? new AdminRequestException(
+                        "the changes to revert take more than " + (PLAN_BYTES_MAX >> 20)
+                                + " MiB, which is the limit of the admin port: use 'fluxkeeper revert', or revert smaller subtrees")
+                : AdminQuery.errorOf(impossible.refused());
+    }
+
+    private static Preview preview(ZnodePath path, Planned planned) {
+        RevertPlan plan = planned.plan();
+        Map<RevertStep.Action, Integer> counts = new EnumMap<>(RevertStep.Action.class);
+        for (RevertStep.Action action : RevertStep.Action.values()) {
+            counts.put(action, 0);
+        }
+        plan.steps().forEach(step -> counts.merge(step.action(), 1, Integer::sum));
+        List<RevertStep> noted =
+                plan.steps().stream().filter(step -> step.note() != null).toList();
+        return new Preview(
+                path.value(),
+                PastJson.point(planned.at()),
+                plan.code(),
+                plan.transactions().size(),
+                counts,
+                first(plan.steps()),
+                noted.size(),
+                first(noted));
+    }
+
+    private static List<Step> first(List<RevertStep> steps) {
+        return steps.stream()
+                .limit(STEPS_MAX)
+                .map(step -> new Step(step.path().value(), step.action(), step.data(), step.acl(), step.note()))
+                .toList();
+    }
+}

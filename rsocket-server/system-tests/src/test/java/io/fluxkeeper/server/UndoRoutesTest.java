@@ -1,0 +1,210 @@
+package io.fluxkeeper.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclFormat;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.server.config.ConfigKey;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+
+/** Reads the past, reverts and purges through the admin port of a real peer. */
+@Tag("slow")
+class UndoRoutesTest {
+    private static final Duration SOON = SinglePeerEnsemble.SOON;
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final List<Acl> PROTECTED = AclFormat.parse("ip:127.0.0.1:cdrwa");
+
+    @TempDir
+    private static Path data;
+
+    private static SinglePeerEnsemble peer;
+    private static FluxkeeperClient client;
+    private static String token;
+
+    @BeforeAll
+    static void start() throws IOException {
+        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"), options -> options);
+        client = peer.client();
+        token = Files.readString(data.resolve("operator.token")).strip();
+        await().atMost(SOON).until(() -> send("GET", "/past").join().statusCode() == 200);
+    }
+
+    @AfterAll
+    static void stop() {
+        peer.close();
+    }
+
+    private static CompletableFuture<HttpResponse<String>> send(String method, String page) {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + peer.server().adminAddress().orElseThrow() + page))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .header("Authorization", "Bearer " + token)
+                .timeout(Duration.ofMinutes(1))
+                .build();
+        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static JsonNode expect(int status, String method, String page) throws IOException {
+        HttpResponse<String> response = send(method, page).join();
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        return new ObjectMapper().readTree(response.body());
+    }
+
+    private static JsonNode get(String page) throws IOException {
+        return expect(200, "GET", page);
+    }
+
+    private static JsonNode revert(int status, String path, Object at) throws IOException {
+        String page = "/revert?path=" + path + "&at=" + at;
+        return expect(status, "POST", page + "&code=" + get(page).get("code").asText());
+    }
+
+    private static Zxid put(String path, String text) {
+        return client.at(path).put(text).block(SOON).mzxid();
+    }
+
+    private static Zxid fill(String parent, int count) {
+        put(parent, "");
+        return Flux.range(0, count)
+                .<Operation>map(i -> new Operation.Create(
+                        parent + "/" + i, ZnodeData.text("v" + i), CreateMode.PERSISTENT, PROTECTED))
+                .buffer(1_000)
+                .concatMap(client.raw()::multi)
+                .blockLast(SOON)
+                .zxid();
+    }
+
+    /** Returns the zxid of the last transaction. */
+    private static String deleteAll(String path) throws IOException {
+        JsonNode batch;
+        do {
+            batch = expect(200, "DELETE", "/znode?recursive=1&path=" + path);
+        } while (batch.get("more").asBoolean());
+        return batch.get("zxid").asText();
+    }
+
+    private static int childCount(String path) {
+        return client.raw().get(path).block(SOON).stat().numChildren();
+    }
+
+    @Test
+    void thePastIsPagedAndComparedUntilItIsPurged() throws IOException {
+        Zxid good = fill("/paged", 5);
+        put("/paged/1", "changed");
+        put("/paged/2", "v2");
+        client.raw().delete("/paged/3").block(SOON);
+        String page = "/past?path=/paged&at=" + good;
+
+        List<String> paths = new ArrayList<>();
+        JsonNode part = get(page + "&limit=2");
+        paths.addAll(part.findValuesAsText("path"));
+        while (!part.get("next").isNull()) {
+            part = get(page + "&limit=2&after=" + part.get("next").asText());
+            paths.addAll(part.findValuesAsText("path"));
+        }
+        assertThat(paths).containsExactly("/paged", "/paged/0", "/paged/1", "/paged/2", "/paged/3", "/paged/4");
+        JsonNode diff = get(page + "&changed=1");
+        assertThat(diff.findValuesAsText("path")).containsExactly("/paged/1", "/paged/3");
+        assertThat(diff.at("/items/0/then/data").binaryValue()).asString().isEqualTo("v1");
+
+        JsonNode purged = expect(200, "DELETE", "/past?path=/paged");
+        assertThat(expect(410, "GET", page).get("error").asText()).contains("purged");
+        assertThat(get("/past?path=/paged").at("/reach/zxid")).isEqualTo(purged.get("zxid"));
+    }
+
+    @Test
+    void aRevertNeedsTheCodeOfACurrentPreviewAndCanBeUndone() throws IOException {
+        Zxid good = put("/coded", "good");
+        put("/coded", "bad");
+        String page = "/revert?path=/coded&at=" + good;
+        String stale = get(page).get("code").asText();
+        put("/coded", "newer");
+
+        expect(409, "POST", page + "&code=" + stale);
+        JsonNode done = revert(200, "/coded", good);
+        assertThat(client.raw().get("/coded").block(SOON).text()).isEqualTo("good");
+        revert(200, "/coded", done.get("before").asText());
+        assertThat(client.raw().get("/coded").block(SOON).text()).isEqualTo("newer");
+    }
+
+    @Test
+    void tenThousandProtectedZnodesComeBackFromBeforeTheirDeleteBegan() throws IOException {
+        fill("/many", 10_000);
+        long filled = System.currentTimeMillis();
+        // Without a zxid the search samples the past, so the subtree must live for longer than it has been gone.
+        await().until(() -> System.currentTimeMillis() - filled > 2_000);
+        String last = deleteAll("/many");
+
+        JsonNode start = get("/deletion?path=/many");
+        assertThat(get("/deletion?path=/many&zxid=" + last)).isEqualTo(start);
+        assertThat(start.get("znodes").asInt()).isEqualTo(10_001);
+        String page = "/revert?path=/many&at=" + start.get("at").asText();
+        List<CompletableFuture<HttpResponse<String>>> together =
+                Stream.generate(() -> send("GET", page)).limit(8).toList();
+        assertThat(together.stream().map(response -> response.join().statusCode()))
+                .containsOnly(200, 503);
+        JsonNode preview = get(page);
+        assertThat(preview.at("/counts/CREATE").asInt()).isEqualTo(10_001);
+        assertThat(preview.get("steps")).hasSize(100);
+
+        JsonNode done =
+                expect(200, "POST", page + "&code=" + preview.get("code").asText());
+        assertThat(done.get("applied")).isEqualTo(preview.get("transactions"));
+        assertThat(childCount("/many")).isEqualTo(10_000);
+        assertThat(get("/acl?path=/many/9999").get("acl").toString()).contains("ip:127.0.0.1");
+    }
+
+    @Test
+    void aRevertThatStopsHalfwaySaysHowToUndoIt() throws IOException {
+        Zxid good = fill("/tenant/app", 1_500);
+        deleteAll("/tenant/app");
+        expect(200, "PUT", "/quotas?path=/tenant&hardCount=1200");
+
+        JsonNode stopped = revert(400, "/tenant/app", good);
+
+        String before = stopped.get("before").asText();
+        assertThat(stopped.get("error").asText()).contains("1 of 2 transactions were applied", "zxid " + before);
+        assertThat(childCount("/tenant/app")).isPositive();
+        revert(200, "/tenant/app", before);
+        assertThat(childCount("/tenant")).isZero();
+    }
+
+    @Test
+    void aPlanThatIsTooLargePointsToTheCommandLine() throws IOException {
+        Zxid good = Zxid.ZERO;
+        for (int i = 0; i < 18; i++) {
+            good = put("/heavy/" + i, i + "x".repeat(1_000_000));
+        }
+        deleteAll("/heavy");
+
+        assertThat(expect(400, "GET", "/revert?path=/heavy&at=" + good)
+                        .get("error")
+                        .asText())
+                .contains("16 MiB", "fluxkeeper revert");
+    }
+}
