@@ -4,6 +4,7 @@ import * as changes from "./changes.js";
 import * as clients from "./clients.js";
 import * as load from "./load.js";
 import * as overview from "./overview.js";
+import * as past from "./past.js";
 import { follow, get, signedIn, signIn, UNAUTHORIZED } from "./peer.js";
 import * as peers from "./peers.js";
 import * as quotas from "./quotas.js";
@@ -12,6 +13,7 @@ import * as route from "./route.js";
 import * as search from "./search.js";
 import { $, escapeInvisible } from "./text.js";
 import * as tree from "./tree.js";
+import * as undo from "./undo.js";
 import * as users from "./users.js";
 import * as znode from "./znode.js";
 
@@ -41,7 +43,7 @@ async function submitSignIn(event) {
   $("who").textContent = escapeInvisible("Signed in as " + signedIn());
   $("sign-in").hidden = true;
   $("views").hidden = $("leave").hidden = false;
-  [tree, znode, search, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
+  [tree, znode, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
   addEventListener("hashchange", navigate);
   navigate();
   setInterval(() => poll(view), POLL_MILLIS);
@@ -66,7 +68,9 @@ async function navigate() {
   $("poll-error").textContent = "";
   $("client").close();
   poll(view);
-  if (view === "znodes") {
+  if (view === "past") {
+    past.show(wanted.path, wanted.at);
+  } else if (view === "znodes") {
     const path = wanted.path ?? znode.selected() ?? "/";
     route.stayAt(path);
     if (await znode.show(path)) {

@@ -2,9 +2,11 @@
 // section is open.
 
 import { get } from "./peer.js";
-import { $, createElement, escapeInvisible, reporting } from "./text.js";
-import { time } from "./units.js";
-import { bytesOf, preview } from "./value.js";
+import { openBeforeDeletion } from "./revert.js";
+import { openPast } from "./route.js";
+import { $, button, createElement, escapeInvisible, reporting } from "./text.js";
+import { pointBefore, time } from "./units.js";
+import { bytesOf, preview, saveAs } from "./value.js";
 
 const ITEMS_PER_CLICK = 20;
 const PREVIEW_CHARACTERS = 200;
@@ -66,13 +68,23 @@ function revision(path, { zxid, type, stat, data }) {
   const item = createElement("li");
   const details = stat ? `, version ${stat.version}, ${stat.dataLength} bytes, ${time(stat.mtime)}` : "";
   item.append(createElement("span", `${zxid} ${TYPES[type]}${details}`, { class: "hint" }));
+  const action = (text, label, run) => button(text, `${label} at zxid ${zxid}`, reporting("history-error", run));
+  const actions = createElement("div", null, { class: "actions" });
+  if (zxid === view.mzxid) {
+    actions.append(createElement("span", "current", { class: "hint" }));
+  } else if (stat && view.mzxid !== null) {
+    actions.append(action("Restore value …", "Restore value", () => onRestore(path, zxid)));
+  } else if (stat) {
+    // The change log has no ACLs, so only a revert may create the znode again.
+    actions.append(action("Download", "Download value", async () => saveAs(path, await valueAt(path, zxid))));
+  }
+  actions.append(type === "DELETED"
+    ? action("Before this delete …", "Before this delete", () => openBeforeDeletion(path, zxid))
+    : action("Before this change …", "Before this change", () => openPast(path, pointBefore(zxid))));
+  item.append(actions);
   if (stat) {
     const text = preview(bytesOf(data));
-    const restore = createElement("button", "Restore …", { type: "button" });
-    restore.addEventListener("click", reporting("history-error", () => onRestore(path, zxid)));
-    item.append(
-      zxid === view.mzxid ? createElement("span", "current", { class: "hint" }) : restore,
-      createElement("code", text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text));
+    item.append(createElement("code", text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text));
   }
   return item;
 }

@@ -17,8 +17,9 @@ export function signIn(typed) {
 export const signedIn = () => (token.includes(":") ? token.slice(0, token.indexOf(":")) : "this peer's operator");
 
 export class HttpError extends Error {
-  constructor(status, message) {
+  constructor(status, message, details) {
     super(message);
+    this.details = details;
     this.status = status;
   }
 
@@ -37,7 +38,7 @@ async function send(method, page, parameters, body, signal = AbortSignal.timeout
   }
   if (!response.ok) {
     const details = await response.json().catch(() => ({}));
-    throw new HttpError(response.status, details.error ?? "The peer returned HTTP " + response.status + ".");
+    throw new HttpError(response.status, details.error ?? "The peer returned HTTP " + response.status + ".", details);
   }
   return response;
 }
@@ -68,8 +69,8 @@ export async function list(page, parameters, wanted) {
  */
 export const ifUnchanged = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
 
-export async function change(method, page, parameters, body) {
-  return (await send(method, page, parameters, body)).json();
+export async function change(method, page, parameters, body, timeoutMillis = TIMEOUT_MILLIS) {
+  return (await send(method, page, parameters, body, AbortSignal.timeout(timeoutMillis))).json();
 }
 
 /**

@@ -1,25 +1,46 @@
-// Deletes a znode with its subtree, after the user has confirmed the number of znodes.
+// Deletes a znode with its subtree, after the user has confirmed the number of znodes, and offers to undo that.
 
 import { change, get, ifUnchanged } from "./peer.js";
 import { $, confirmDialog, escapeInvisible } from "./text.js";
-import { counted, number } from "./units.js";
+import * as undo from "./undo.js";
+import { counted, number, pointBefore } from "./units.js";
 
 /** Resolves to whether the znode was deleted. */
 export async function remove(znode) {
+  const batches = []; // the peer's reply to each delete request
+  let undoable = false;
   $("remove").disabled = true;
   try {
+    undoable = znode.type !== "ephemeral" && await get("past", { path: znode.path }).then(() => true, () => false);
     const below = await descendants(znode.path);
     const subtree = below === 0 ? "" : ` and the ${counted(below, "znode")} below it`;
     const label = below === 0 ? "Delete" : `Delete ${number(below + 1)} znodes`;
-    if (!await confirmDialog(`Permanently delete ${znode.path}${subtree}?`, label)) {
+    const question = undoable
+      ? `Delete ${znode.path}${subtree}? You can undo this${below === 0 ? "" : ", except for ephemeral znodes"}.`
+      : `Permanently delete ${znode.path}${subtree}?`;
+    if (!await confirmDialog(question, label)) {
       return false;
     }
-    await (below === 0 ? change("DELETE", "znode", ifUnchanged(znode)) : removeSubtree(znode, below + 1));
+    if (below === 0) {
+      batches.push(await change("DELETE", "znode", ifUnchanged(znode)));
+    } else {
+      await removeSubtree(znode, below + 1, batches);
+    }
     return true;
   } finally {
     $("remove").disabled = false;
     $("progress").textContent = "";
+    if (undoable && batches.length > 0) {
+      offerUndo(znode.path, batches);
+    }
   }
+}
+
+/** The undo goes back to before the first batch, and is also offered for a delete that stopped halfway. */
+function offerUndo(path, batches) {
+  const total = batches.reduce((sum, { deleted = 1 }) => sum + deleted, 0);
+  const message = `Deleted ${batches.at(-1).more ? "a part of " : ""}${path} (${counted(total, "znode")}).`;
+  undo.offer(message, path, pointBefore(batches[0].zxid), batches.at(-1).zxid);
 }
 
 async function descendants(path) {
@@ -38,15 +59,16 @@ async function descendants(path) {
  * Deletes a subtree in batches, one per request. Clients may keep creating znodes, so the loop stops once it has
  * deleted as many znodes as the user confirmed.
  */
-async function removeSubtree(znode, confirmed) {
+async function removeSubtree(znode, confirmed, batches) {
   let total = 0;
   const stopped = why => new Error(total === 0 ? why : `Stopped after deleting ${counted(total, "znode")}: ${why}`);
   while (total < confirmed) {
     $("progress").textContent = escapeInvisible(`Deleting ${znode.path}: ${number(total)} of ${number(confirmed)} …`);
-    const { deleted, more } = await change("DELETE", "znode", { ...ifUnchanged(znode), recursive: 1 })
+    const batch = await change("DELETE", "znode", { ...ifUnchanged(znode), recursive: 1 })
       .catch(error => Promise.reject(stopped(error.message)));
-    total += deleted;
-    if (!more) {
+    batches.push(batch);
+    total += batch.deleted;
+    if (!batch.more) {
       return;
     }
   }

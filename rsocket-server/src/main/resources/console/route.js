@@ -1,5 +1,5 @@
 // Routing by URL fragment: #/VIEW for a view, or #/VIEW/PATH for a znode or subtree. Signing in preserves the
-// fragment, so the URL can be shared as a link.
+// fragment, so the URL can be shared as a link. The Undo view adds its point in time: #/past/PATH?at=POINT.
 
 import { createElement } from "./text.js";
 
@@ -9,11 +9,15 @@ export const childOf = (parent, name) => (parent === "/" ? "" : parent) + "/" + 
 export const locationOf = (path, view = "znodes") => "#/" + view + path.split("/").map(encodeURIComponent).join("/");
 export const linkTo = (path, text = path) => createElement("a", text, { href: locationOf(path), class: "path" });
 
-export function openZnode(path) {
-  if (location.hash === locationOf(path)) {
-    dispatchEvent(new Event("hashchange")); // reloads the znode
+export const pastLocationOf = (path, at) => locationOf(path, "past") + (at ? `?at=${at}` : "");
+export const openZnode = path => open(locationOf(path));
+export const openPast = (path, at) => open(pastLocationOf(path, at));
+
+function open(fragment) {
+  if (location.hash === fragment) {
+    dispatchEvent(new Event("hashchange")); // reloads the view
   } else {
-    location.hash = locationOf(path);
+    location.hash = fragment;
   }
 }
 
@@ -21,10 +25,10 @@ export function openZnode(path) {
 export const stayAt = path => history.replaceState(null, "", locationOf(path));
 
 export function current() {
-  const [, view, path] = /^#\/(\w+)(\/.*)?$/.exec(location.hash) ?? [];
+  const [, view, path, at] = /^#\/(past)(\/.*)\?at=(.*)$/.exec(location.hash) ?? /^#\/(\w+)(\/.*)?$/.exec(location.hash) ?? [];
   try {
-    return { view, path: path && decodeURIComponent(path) };
+    return { view, path: path && decodeURIComponent(path), at: at && decodeURIComponent(at) };
   } catch (strayPercentSign) {
-    return { view, path };
+    return { view, path, at };
   }
 }

@@ -9,6 +9,14 @@ export const size = bytes => scaled(bytes, SIZES);
 export const duration = millis => scaled(millis, DURATIONS);
 export const time = millis => new Date(millis).toLocaleString();
 
+const ZXID = /^(\d+):(\d+)$/;
+
+/** Describes a point in time, which is a zxid or an ISO 8601 time. */
+export const describePoint = at => (ZXID.test(at) ? `zxid ${at}` : time(Date.parse(at)));
+
+/** Returns the point just before a transaction. */
+export const pointBefore = zxid => zxid.replace(ZXID, (all, epoch, counter) => `${epoch}:${counter - 1}`);
+
 function scaled(value, units) {
   const [name, factor] = units.find(([, each]) => value >= each) ?? units.at(-1);
   return `${number(value / factor)} ${name}`;

@@ -82,7 +82,11 @@ export function hexDump(bytes) {
 }
 
 export async function download(path) {
-  const { bytes } = await load(path, null, Infinity);
+  saveAs(path, (await load(path, null, Infinity)).bytes);
+}
+
+/** Saves a value as a file that is named after its znode. */
+export function saveAs(path, bytes) {
   const href = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
   createElement("a", null, { href, download: path.split("/").at(-1) || "root" }).click();
   setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MILLIS);

@@ -6,11 +6,12 @@ import * as history from "./history.js";
 import * as holders from "./holders.js";
 import { change, CONFLICT, ifUnchanged, NOT_FOUND } from "./peer.js";
 import { remove } from "./remove.js";
-import { childOf, linkTo, openZnode, parentOf } from "./route.js";
+import { openBeforeDeletion } from "./revert.js";
+import { childOf, linkTo, openZnode, parentOf, pastLocationOf } from "./route.js";
 import * as stat from "./stat.js";
 import { $, confirmDialog, createElement, escapeInvisible, escapeInvisibleInLines, formatJson, isPlain, reporting, update } from "./text.js";
 import { counted, number, size } from "./units.js";
-import { download, HEX_BYTES_MAX, hexDump, isJsonDocument, jsonError, load, preview, WRITE_BYTES_MAX } from "./value.js";
+import { decode, download, HEX_BYTES_MAX, hexDump, isJsonDocument, jsonError, load, preview, WRITE_BYTES_MAX } from "./value.js";
 
 const RELOAD_DELAY_MILLIS = 300;
 
@@ -28,6 +29,7 @@ export function start() {
   $("undo").addEventListener("click", undo);
   $("value").addEventListener("input", updateButtons);
   $("create").addEventListener("submit", reporting("create-error", create));
+  $("restore-deleted").addEventListener("click", reporting("restore-error", () => openBeforeDeletion(selectedPath)));
   acl.start(reload);
   history.start(restore);
 }
@@ -82,6 +84,8 @@ function empty(path, reason) {
   showPath(path);
   $("type").textContent = "";
   $("content").hidden = true;
+  $("gone").hidden = false;
+  $("restore-error").textContent = "";
   showNotice(reason);
   history.show(path, null);
 }
@@ -89,6 +93,7 @@ function empty(path, reason) {
 /** Shows the path as breadcrumbs, in which each segment links to its znode. */
 function showPath(path) {
   const names = path.split("/");
+  $("to-past").href = pastLocationOf(path);
   update($("path"), path === "/" ? [linkTo(path)] : names.slice(1).map((name, index) =>
     createElement("span", ["/", linkTo(names.slice(0, index + 2).join("/"), name)])));
 }
@@ -169,6 +174,7 @@ function fill(znode) {
   displayedPath = znode.path;
   showNotice("");
   $("content").hidden = false;
+  $("gone").hidden = true;
   showPath(znode.path);
   $("version").textContent = `version ${znode.stat.version}, ${counted(znode.stat.dataLength, "byte")}`;
   $("value").value = znode.text ?? hexDump(znode.bytes);
@@ -265,9 +271,8 @@ async function write(znode, value) {
 async function restore(path, zxid) {
   const known = loaded;
   const value = await history.valueAt(path, zxid);
-  const question = known ? `Set ${path} to this value?` : `Create ${path} with this value? It will be persistent and open to everyone.`;
-  if (await confirmDialog(question, "Restore", preview(value))) {
-    await (known ? change("PUT", "znode", ifUnchanged(known), value) : change("POST", "znode", { path, parents: 1 }, value));
+  if (await confirmDialog(`Set ${path} to this value?`, "Restore", preview(value)) && await mayReplace(known, decode(value, true) ?? "")) {
+    await change("PUT", "znode", ifUnchanged(known), value);
     await read(path);
   }
 }

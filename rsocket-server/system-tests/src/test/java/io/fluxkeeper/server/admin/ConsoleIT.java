@@ -252,7 +252,7 @@ class ConsoleIT {
     }
 
     @Test
-    void anEarlierValueIsRestoredEvenAfterADelete() throws Exception {
+    void anEarlierValueIsRestored() throws Exception {
         String large = "rate=100 <b>€</b> ".repeat(15_000);
         set("/pushed", large);
         set("/pushed", "rate=0");
@@ -274,10 +274,7 @@ class ConsoleIT {
         browser.type("#search-text", "/pushed" + ENTER);
         browser.awaitText("#revisions li:nth-child(1)", "deleted");
         browser.awaitText("#revisions li:nth-child(3)", "rate=0");
-        browser.click("#revisions li:nth-child(3) button");
-        browser.awaitText("#question-text", "Create /pushed");
-        browser.click("#agree");
-        awaitTyped("rate=0");
+        assertThat(browser.text("#revisions")).as("a value alone has no ACL").doesNotContain("Restore");
         browser.click("#history summary");
     }
 
@@ -346,7 +343,7 @@ class ConsoleIT {
         choose("/parent/offspring");
         unfold("#about");
         browser.click("#remove");
-        browser.awaitText("#question-text", "Permanently delete /parent/offspring");
+        browser.awaitText("#question-text", "Delete /parent/offspring? You can undo this.");
         browser.click("#agree");
         await().atMost(SOON).until(() -> browser.text("#path").equals("/parent"));
         assertThat(client.raw()
@@ -626,10 +623,164 @@ class ConsoleIT {
         browser.awaitText("#tree", "obsolete-done");
         choose("/obsolete");
         browser.click("#remove");
-        confirm("Permanently delete /obsolete and the 1,101 znodes below it?");
+        confirm("Delete /obsolete and the 1,101 znodes below it?");
         await().atMost(SOON).until(() -> browser.text("#path").equals("/"));
         await().atMost(SOON)
                 .until(() -> browser.text("#tree [data-path='/obsolete']").isEmpty());
+
+        browser.awaitText("#done-text", "Deleted /obsolete (1,102 znodes).");
+        browser.press(ENTER);
+        browser.awaitText("#done-text", "Undone");
+        assertThat(childCount("/obsolete/queue")).isEqualTo(1_100);
+
+        set("/obsolete/newer", "by another client");
+        browser.click("#undo-change");
+        browser.awaitText("#plan", "delete 1,103 znodes");
+        assertThat(value("/obsolete/newer")).isEqualTo("by another client");
+        browser.click("#dismiss");
+    }
+
+    private static int childCount(String path) {
+        return client.raw()
+                .sync()
+                .then(client.raw().get(path))
+                .block(SOON)
+                .stat()
+                .numChildren();
+    }
+
+    private static void awaitPlan(String text) throws IOException, InterruptedException {
+        browser.awaitText("#plan", text);
+        browser.click("#revert");
+        confirm(text);
+        browser.awaitText("#done-text", "Reverted");
+        browser.awaitText("#plan", "nothing to revert");
+    }
+
+    @Test
+    void folderThatWasDeletedZnodeByZnodeComesBackWholeWithItsAcls() throws Exception {
+        createChildren("/lost/config", 33);
+        client.raw()
+                .setAcl("/lost/config/item-7", AclFormat.parse("user:anna:cdrwa"))
+                .block(SOON);
+        choose("/lost");
+        for (int i = 0; i < 33; i++) {
+            client.raw().delete("/lost/config/item-" + i).block(SOON);
+        }
+        client.raw().delete("/lost/config").block(SOON);
+
+        browser.run("location.hash = '#/znodes/lost/config'");
+        browser.awaitText("#gone", "Restore this znode");
+        unfold("#history");
+        browser.awaitText("#revisions li:nth-child(1)", "Before this delete");
+        browser.photograph(PICTURES.resolve("deleted.png"));
+        browser.click("#revisions li:nth-child(1) button");
+        browser.awaitText("#plan", "create 34 znodes");
+        view("znodes");
+        browser.click("#history summary");
+        browser.click("#restore-deleted");
+        awaitPlan("create 34 znodes");
+
+        assertThat(childCount("/lost/config")).isEqualTo(33);
+        browser.run("location.hash = '#/znodes/lost/config/item-7'");
+        browser.awaitText("#acl-summary", "user:anna:cdrwa");
+        browser.click("#undo-change");
+        browser.awaitText("#news", "has been deleted");
+        browser.click("#dismiss");
+    }
+
+    @Test
+    void pastIsComparedRevertedAndPurged() throws Exception {
+        String markup = "/site/<img src=x>?at=" + "x".repeat(50);
+        set("/site", "");
+        set(markup, "gone");
+        set("/site/limits", "<b>old</b>\u202e");
+        String good =
+                client.raw().get("/site/limits").block(SOON).stat().mzxid().toString();
+        set("/site/limits", "new");
+        client.raw().setAcl("/site/limits", AclFormat.parse("world:anyone:r")).block(SOON);
+        client.raw().delete(markup).block(SOON);
+        choose("/site");
+        browser.click("#to-past");
+        browser.awaitText("#past-reach", "The past of /site reaches back to");
+        browser.click("#earliest");
+        browser.awaitText("#past-tree", "/site did not exist then");
+        browser.run("document.getElementById('past-time').value = '2001-01-01T00:00'");
+        browser.click("#past-time-form button");
+        browser.awaitText("#past-error", "reaches back only to");
+
+        browser.type("#past-zxid", good + ENTER);
+        browser.awaitText("#plan-notes", "/site/limits: its old ACL is not restored");
+        browser.awaitText("#past-changes", markup + " deleted");
+        browser.awaitText("#past-changes", "value and ACL changed");
+        unfold("#past-changes [data-path='/site/limits']");
+        browser.awaitText("#past-changes .sides > :first-child", "<b>old</b>\\u202e");
+        browser.awaitText("#past-changes .sides > :last-child", "new");
+        browser.awaitText("#past-tree", "<img src=x>");
+        unfold("#past-tree li:first-child details");
+        browser.awaitText("#past-tree", "gone");
+        assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
+                        .asInt())
+                .isZero();
+        try {
+            browser.resize(1200, 1100);
+            assertThatItFits("undo", 1200);
+            browser.resize(360, 1900);
+            assertThatItFits("phone-undo", 360);
+        } finally {
+            browser.resize(1200, 800);
+        }
+
+        set("/site/late", "");
+        browser.click("#revert");
+        confirm("create 1 znode and update 1 znode");
+        browser.awaitText("#revert-error", "has changed since the preview");
+        browser.awaitText("#plan", "delete 1 znode");
+        browser.click("#reopen");
+        awaitPlan("delete 1 znode");
+        assertThat(childCount("/site")).isEqualTo(2);
+        assertThat(value("/site/limits")).isEqualTo("<b>old</b>\u202e");
+        set("/site/limits", "writable again");
+
+        browser.click("#purge");
+        confirm("Erase the past of /site");
+        browser.awaitText("#past-reach", "dropped or purged");
+    }
+
+    @Test
+    void withoutAnUndoLogADeleteIsPermanentAndNothingIsRecreated() throws Exception {
+        command("settings", "undoMillis=0");
+        try {
+            set("/forgotten", "secret");
+            choose("/forgotten");
+            browser.click("#remove");
+            confirm("Permanently delete /forgotten?");
+            await().atMost(SOON).until(() -> browser.text("#path").equals("/"));
+            assertThat(browser.text("#done")).doesNotContain("/forgotten");
+
+            browser.run("location.hash = '#/znodes/forgotten'");
+            browser.awaitText("#gone", "Restore this znode");
+            browser.click("#restore-deleted");
+            browser.awaitText("#restore-error", "keeps no past");
+        } finally {
+            command("settings", "undoMillis=" + Duration.ofDays(7).toMillis());
+        }
+    }
+
+    @Test
+    void restoringBrokenJsonFromTheHistoryNeedsASecondConfirmation() throws Exception {
+        set("/repaired", "{broken");
+        set("/repaired", "{}");
+        choose("/repaired");
+        awaitTyped("{}");
+        unfold("#history");
+        browser.awaitText("#revisions li:nth-child(2)", "{broken");
+        browser.click("#revisions li:nth-child(2) button");
+        confirm("Set /repaired");
+        browser.awaitText("#question-text", "not valid JSON");
+        browser.click("#cancel");
+        assertThat(value("/repaired")).isEqualTo("{}");
+        browser.click("#history summary");
     }
 
     @Test

@@ -1,0 +1,94 @@
+// The Undo view: chooses a subtree and a point in its past, and purges the past. The URL holds both choices.
+
+import * as pastznodes from "./pastznodes.js";
+import { change, get } from "./peer.js";
+import * as revert from "./revert.js";
+import { linkTo, openPast } from "./route.js";
+import { $, confirmDialog, createElement, escapeInvisible, reporting } from "./text.js";
+import * as undo from "./undo.js";
+import { describePoint, time } from "./units.js";
+
+let shown = { path: "/", at: null };
+let reach = null; // how far back the shown path reaches, or null if that is unknown
+let clockAhead = 0; // how far the peer's clock is ahead of the browser's, in milliseconds
+
+const quickChoices = () => [...document.querySelectorAll("#past [data-ago]")];
+const timeAgo = choice => Date.now() + clockAhead - Number(choice.dataset.ago);
+const typedPath = () => $("past-path").value.replace(/(.)\/$/, "$1") || "/";
+const choose = at => openPast(typedPath(), at);
+
+export function start() {
+  const onSubmit = (id, action) => $(id).addEventListener("submit", reporting("past-error", action));
+  onSubmit("past-path-form", () => choose(shown.at));
+  onSubmit("past-time-form", () => choose(new Date($("past-time").value).toISOString()));
+  onSubmit("past-zxid-form", () => choose($("past-zxid").value));
+  quickChoices().forEach(choice => choice.addEventListener("click", () => choose(new Date(timeAgo(choice)).toISOString())));
+  $("earliest").addEventListener("click", reporting("past-error", async () =>
+    choose((await get("past", { path: typedPath() })).reach.zxid)));
+  $("purge").addEventListener("click", reporting("purge-error", purge));
+  revert.start(() => show(shown.path, shown.at));
+}
+
+/** Shows a subtree at a point. Without a path, the view keeps its last choice. */
+export async function show(path, at) {
+  const wanted = shown = path === undefined ? { ...shown } : { path, at };
+  $("past-path").value = wanted.path;
+  $("past-error").textContent = $("purge-error").textContent = "";
+  $("past-reach").textContent = "Loading …";
+  $("past-point").hidden = true;
+  revert.clear();
+  reach = null;
+  try {
+    const first = await get("past", { path: wanted.path });
+    if (shown !== wanted) {
+      return;
+    }
+    reach = first.reach;
+    clockAhead = first.now - Date.now();
+    if (wanted.at) {
+      showReach();
+      await showPoint(wanted);
+    }
+  } catch (error) {
+    if (shown === wanted) {
+      $("past-error").textContent = escapeInvisible(error.message);
+    }
+  }
+  if (shown === wanted) {
+    showReach();
+  }
+}
+
+function showReach() {
+  quickChoices().forEach(choice => (choice.disabled = reach !== null && timeAgo(choice) < reach.timeMillis));
+  $("purge").disabled = reach === null;
+  $("past-reach").replaceChildren(reach === null ? "" : createElement("span", [
+    "The past of ", linkTo(shown.path), ` reaches back to ${time(reach.timeMillis)} (zxid ${reach.zxid}).`,
+    reach.limitedBy === null ? "" : ` Older versions at or below ${reach.limitedBy} were dropped or purged.`,
+    shown.at ? "" : " Choose a point to see what has changed since.",
+  ]));
+}
+
+async function showPoint(wanted) {
+  const { path } = wanted;
+  // The peer turns a time after the last transaction into a zxid, so that all later requests see the same state.
+  const { at, items: [root] } = await get("past", { path, at: wanted.at, depth: 0 });
+  if (shown === wanted) {
+    $("past-title").textContent = escapeInvisible(`Revert ${path} to ${describePoint(wanted.at)}`);
+    $("past-point").hidden = false;
+    pastznodes.show(path, at, root);
+    revert.show(path, at, describePoint(wanted.at));
+  }
+}
+
+async function purge() {
+  const { path } = shown;
+  const question = `Erase the past of ${path} and of everything below it? Its earlier values and deleted znodes can then never be read`
+    + " or restored. Current values stay, so replace a leaked secret first. This also empties the change log: the History of every"
+    + " znode starts anew, and watches that lag behind are reset. Existing backups are not changed.";
+  if (await confirmDialog(question, "Purge")) {
+    await change("DELETE", "past", { path });
+    undo.dismiss();
+    openPast(path);
+  }
+}

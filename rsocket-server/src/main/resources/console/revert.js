@@ -1,0 +1,107 @@
+// Previews the revert of a subtree and applies it, and finds the point from which a deleted subtree can be restored.
+
+import { get, NOT_FOUND } from "./peer.js";
+import { openPast, parentOf } from "./route.js";
+import { $, confirmDialog, createElement, escapeInvisible, reporting } from "./text.js";
+import * as undo from "./undo.js";
+import { counted, number } from "./units.js";
+
+const ACTIONS = { CREATE: "create", UPDATE: "update", DELETE: "delete", REPLACE: "delete and create again" };
+
+let target = null; // the path and the point of the preview, and the point in words
+let plan = null; // the preview, or null while there is none
+let reloadView = null;
+
+export function start(reload) {
+  reloadView = reload;
+  $("reopen").addEventListener("change", preview);
+  $("preview-again").addEventListener("click", reload);
+  $("revert").addEventListener("click", reporting("revert-error", revert));
+  $("restore-parent").addEventListener("click", reporting("revert-error", () => openBeforeDeletion(parentOf(target.path))));
+}
+
+export function clear() {
+  target = plan = null;
+}
+
+export function show(path, at, point) {
+  target = { path, at, point };
+  $("reopen").checked = false; // reopening is decided for each revert
+  $("revert-error").textContent = "";
+  preview();
+}
+
+async function preview() {
+  const wanted = target = { ...target, reopen: Number($("reopen").checked) };
+  const { path, at, reopen } = wanted;
+  plan = null;
+  $("revert").disabled = $("restore-parent").hidden = $("plan-steps").hidden = true;
+  $("plan").textContent = "Planning …";
+  $("plan-error").textContent = "";
+  $("plan-notes").replaceChildren();
+  try {
+    const planned = await undo.preview({ path, at, reopen });
+    if (target === wanted) {
+      fill(planned);
+    }
+  } catch (error) {
+    if (target === wanted) {
+      $("plan").textContent = "";
+      $("plan-error").textContent = escapeInvisible(error.message);
+      $("restore-parent").hidden = error.status !== NOT_FOUND;
+    }
+  }
+}
+
+function fill(planned) {
+  plan = planned;
+  const total = Object.values(plan.counts).reduce((sum, count) => sum + count);
+  $("plan").textContent = summary(plan);
+  $("plan-notes").replaceChildren(...lines(plan.notes, plan.noteCount, step => `: ${step.note}`));
+  $("steps").replaceChildren(...lines(plan.steps, total, step => `: ${describeStep(step)}`));
+  $("plan-steps").hidden = total === 0;
+  $("revert").disabled = plan.transactions === 0;
+}
+
+function summary({ counts, transactions }) {
+  const writes = Object.entries(ACTIONS).filter(([action]) => counts[action] > 0)
+    .map(([action, verb]) => `${verb} ${counted(counts[action], "znode")}`);
+  return transactions === 0 ? "There is nothing to revert." : `The revert will ${new Intl.ListFormat("en").format(writes)}, `
+    + (transactions === 1 ? "in one transaction." : `in ${number(transactions)} transactions. Clients can see the states in between.`);
+}
+
+const describeStep = ({ action, data, acl }) =>
+  (data || acl ? `restore its ${[data && "value", acl && "ACL"].filter(Boolean).join(" and ")}` : ACTIONS[action] ?? "leave as it is");
+
+const lines = (steps, total, describe) => [
+  ...steps.map(step => createElement("li", [createElement("span", step.path, { class: "path" }), describe(step)])),
+  ...total > steps.length ? [createElement("li", `… and ${number(total - steps.length)} more`)] : [],
+];
+
+async function revert() {
+  const confirmed = plan;
+  const { path, point, reopen } = target;
+  const reopening = reopen ? " Old ACLs are restored exactly, even where that grants access that was taken away since." : "";
+  const noted = confirmed.noteCount > 0 ? ` ${counted(confirmed.noteCount, "znode")} will differ from the past; see the notes.` : "";
+  if (!await confirmDialog(`Revert ${path} to ${point}? ${summary(confirmed)}${reopening}${noted}`, "Revert")) {
+    return;
+  }
+  $("revert").disabled = true;
+  $("plan").textContent = "Reverting …";
+  try {
+    await undo.apply(confirmed, reopen, `Reverted ${path} to ${point}.`);
+  } finally {
+    await reloadView();
+  }
+}
+
+/**
+ * Opens the preview that restores a deleted subtree. The peer finds the point before the delete began, because the
+ * transaction that deleted the znode itself, `zxid`, may be only the last of many.
+ */
+export async function openBeforeDeletion(path, zxid) {
+  const [latest] = zxid ? [] : (await get("history", { path, limit: 1 })).items;
+  const deleted = zxid ?? (latest?.type === "DELETED" ? latest.zxid : null);
+  const { at } = await undo.inTurn(() => get("deletion", deleted ? { path, zxid: deleted } : { path }));
+  openPast(path, at);
+}

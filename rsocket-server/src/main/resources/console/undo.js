@@ -1,0 +1,76 @@
+// The bar that offers to undo the last delete or revert, and the requests that plan and apply a revert.
+
+import { change, get } from "./peer.js";
+import { openPast } from "./route.js";
+import { $, escapeInvisible, reporting } from "./text.js";
+
+/** Longer than the peer's limits on planning and applying a revert together. */
+const REVERT_TIMEOUT_MILLIS = 100_000;
+
+let offered = null; // the path that the bar refers to, the point before the change, and the change's last zxid
+let queue = Promise.resolve();
+
+export function start() {
+  $("undo-change").addEventListener("click", reporting("undo-error", undo));
+  $("dismiss").addEventListener("click", dismiss);
+}
+
+/** Sends the requests one after another, because the peer plans only one revert at a time. */
+export function inTurn(request) {
+  const result = queue.then(request);
+  queue = result.catch(() => {});
+  return result;
+}
+
+export const preview = parameters => inTurn(() => get("revert", parameters));
+
+/** Applies a previewed revert, and offers to undo as much of it as was applied. */
+export async function apply({ path, at, code }, reopen, message) {
+  try {
+    const { before, zxid } = await inTurn(() => change("POST", "revert", { path, at, reopen, code }, undefined, REVERT_TIMEOUT_MILLIS));
+    offer(message, path, before, zxid);
+  } catch (error) {
+    if (error.details?.before) {
+      offer(`The revert of ${path} stopped before it was complete.`, path, error.details.before, error.details.zxid);
+    }
+    throw error;
+  }
+}
+
+/** Shows the bar. `before` is the point before the change, and `last` is the change's last zxid, or null if that is unknown. */
+export function offer(message, path, before, last) {
+  offered = { path, before, last };
+  $("done-text").textContent = escapeInvisible(message);
+  $("undo-error").textContent = "";
+  $("done").hidden = false;
+  $("undo-change").focus();
+}
+
+export function dismiss() {
+  offered = null;
+  $("done").hidden = true;
+}
+
+/**
+ * Undoes the change at once if the revert is exact and touches nothing else. If another client has changed the subtree
+ * since, or the plan has notes or fails, the user gets the preview instead.
+ */
+async function undo() {
+  const { path, before, last } = offered;
+  $("undo-change").disabled = true;
+  try {
+    // The order matters: a change after the second preview makes the first one's code invalid.
+    const plan = await preview({ path, at: before }).catch(() => null);
+    const since = plan && last && await preview({ path, at: last }).catch(() => null);
+    if (since?.transactions === 0 && plan.transactions > 0 && plan.noteCount === 0) {
+      await apply(plan, 0, `Undone: ${path} is as it was before.`);
+      dispatchEvent(new Event("hashchange")); // reloads the view
+    } else {
+      $("undo-error").textContent = "This cannot be undone in one step. Check the preview below.";
+      openPast(path, before);
+    }
+  } finally {
+    $("undo-change").disabled = false;
+    $("undo-change").focus();
+  }
+}
