@@ -49,10 +49,10 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
         this.clock = clock;
     }
 
-    /** The converter of {@code get --at}, which has always accepted the small zxids of znodes that no leader wrote. */
+    /** The converter of {@code get --at}, which has always accepted any number, such as the zxid of an imported znode. */
     static final class AnyZxid extends PastPointConverter {
         @Override
-        PastPoint beforeFirstEpoch(Zxid zxid, String doubt) {
+        PastPoint unlikelyZxid(Zxid zxid, String doubt) {
             return new PastPoint(PointInTime.of(zxid), doubt);
         }
     }
@@ -90,12 +90,12 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
                             : null);
         }
         if (zxid.epoch() == 1 && number >= EPOCH_MILLIS_MIN) {
-            throw new TypeConversionException(notAZxid(text, "milliseconds", Instant.ofEpochMilli(number)));
+            return unlikelyZxid(zxid, notAZxid(text, "milliseconds", Instant.ofEpochMilli(number)));
         }
         if (zxid.epoch() > 0) {
             return new PastPoint(PointInTime.of(zxid), null);
         }
-        return beforeFirstEpoch(
+        return unlikelyZxid(
                 zxid,
                 number >= EPOCH_SECONDS_MIN
                         ? notAZxid(text, "seconds", Instant.ofEpochSecond(number))
@@ -103,8 +103,8 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
                                 + "h; a zxid looks like 4:17");
     }
 
-    /** Handles a number that is too small to be the zxid of a transaction. */
-    PastPoint beforeFirstEpoch(Zxid zxid, String doubt) {
+    /** Handles a number that is unlikely to be the zxid of a transaction. */
+    PastPoint unlikelyZxid(Zxid zxid, String doubt) {
         throw new TypeConversionException(doubt);
     }
 

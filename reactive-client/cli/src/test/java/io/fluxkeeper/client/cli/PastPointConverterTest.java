@@ -3,6 +3,8 @@ package io.fluxkeeper.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.PointInTime;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -63,5 +65,7 @@ class PastPointConverterTest {
     void getStillTakesSmallZxids() {
         assertThat(PastPoint.text(new PastPointConverter.AnyZxid().convert("10").point()))
                 .isEqualTo("0:10");
+        assertThat(new PastPointConverter.AnyZxid().convert("1798742003603").point())
+                .isEqualTo(PointInTime.of(new Zxid(1_798_742_003_603L)));
     }
 }
