@@ -7,25 +7,25 @@ import java.util.Arrays;
 
 /**
  * Limits how many brief versions the undo log keeps. Without a limit, a client that overwrites the same znodes thousands of times
- * a second would have every value written to disk once more. A version is brief if it was replaced within a second, and was not
- * current at a full minute.
+ * a second would have every value written to disk once more. A version is brief if it was not current at a full minute. Those that
+ * lasted less than a second are counted apart, so that a hot znode does not use up the allowance of a sibling that people edit.
  */
 final class BriefVersions extends SmallRow {
     static final String KEY = "minute";
 
-    /** How many brief versions of the children of one znode are kept each minute. */
+    /** How many brief versions of the children of one znode are kept each minute, of each of the two kinds. */
     static final int PER_MINUTE = 1_000;
 
     /** A blob counts as this many versions. */
     private static final int BLOB_COST = 10;
 
-    private static final long BRIEF_MILLIS = 1_000;
+    private static final long SECOND_MILLIS = 1_000;
     private static final long MINUTE_MILLIS = 60_000;
 
-    /** Parents share counters by hash, which bounds this row. */
-    private static final int COUNTER_BITS = 8;
+    /** Parents share pairs of counters by hash, which bounds this row. */
+    private static final int COUNTER_BITS = 7;
 
-    private final int[] counts = new int[1 << COUNTER_BITS];
+    private final int[] counts = new int[2 << COUNTER_BITS];
 
     /** The full minute at which the counted minute ends. */
     private long endMillis;
@@ -47,14 +47,15 @@ final class BriefVersions extends SmallRow {
 
     /** Whether to keep a version whose data is being overwritten. Counts it if it is brief. */
     boolean admit(String path, Znode replaced, long timeMillis) {
-        if (timeMillis - replaced.mtime() >= BRIEF_MILLIS || replaced.mtime() <= endMillis - MINUTE_MILLIS) {
+        if (replaced.mtime() <= endMillis - MINUTE_MILLIS) {
             return true;
         }
         int parent = 0;
         for (int i = path.lastIndexOf('/'); i > 0; i--) {
             parent = 31 * parent + path.charAt(i);
         }
-        int counter = parent * 0x9e3779b9 >>> Integer.SIZE - COUNTER_BITS;
+        int kind = timeMillis - replaced.mtime() < SECOND_MILLIS ? 0 : 1;
+        int counter = (parent * 0x9e3779b9 >>> Integer.SIZE - COUNTER_BITS) << 1 | kind;
         if (counts[counter] >= PER_MINUTE) {
             return false;
         }

@@ -175,6 +175,21 @@ class UndoLogTest {
     }
 
     @Test
+    void manyHeartbeatsAreThinnedOutToo() {
+        UndoHarness busy = new UndoHarness(128 << 20);
+        for (int round = 0; round < 45; round++, busy.store.timeMillis += 2_000) {
+            for (int node = 0; node < 200; node++) {
+                busy.put("/alive/" + node, "round " + round);
+            }
+        }
+
+        assertThat(busy.past("/alive/7", PointInTime.ofEpochMillis(101 * MINUTE)))
+                .containsExactly("/alive/7=round 29");
+        assertThat(busy.past("/alive/7", PointInTime.ofEpochMillis(101 * MINUTE - 10_000)))
+                .containsExactly("/alive/7=NOT_KEPT");
+    }
+
+    @Test
     void theTimeDuringWhichTheLogWasOffCannotBeRead() throws IOException {
         peer.put("/a", "1");
         peer.set(SettingDefinition.UNDO_MILLIS, 0);

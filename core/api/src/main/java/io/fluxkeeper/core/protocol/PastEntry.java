@@ -69,7 +69,7 @@ public record PastEntry(
                         applied,
                         ErrorCode.PAST_INCOMPLETE,
                         path.value(),
-                        "the value that " + path + " had then is not kept. Of a znode that changes many times a second,"
+                        "the value that " + path + " had then is not kept. Of znodes that change very often,"
                                 + " the value at each full minute is kept: choose such a time, or a path without this znode");
         };
     }
