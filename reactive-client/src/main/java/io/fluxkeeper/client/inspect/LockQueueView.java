@@ -60,7 +60,10 @@ final class LockQueueView {
 
         Participant place(boolean holds) {
             return new Participant(
-                    holds ? Participant.State.HOLDS : Participant.State.WAITS, stat, holderName(data), "");
+                    holds ? Participant.State.HOLDS : Participant.State.WAITS,
+                    stat,
+                    holderName(data),
+                    isShared() ? "shared" : "");
         }
     }
 

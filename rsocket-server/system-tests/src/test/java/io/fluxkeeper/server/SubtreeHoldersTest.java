@@ -142,7 +142,7 @@ class SubtreeHoldersTest {
                   member AGE started-1767204262 HOST
                 lock /own/locks/a: 1 holder, 1 waiter
                   holds AGE ada HOST
-                  waits AGE bob HOST
+                  waits AGE bob HOST shared
                 semaphore /own/locks/a/pool: 1 holder, 0 waiters
                   holds AGE cy HOST
                 service /own/services/billing: 1 instance
@@ -329,8 +329,8 @@ class SubtreeHoldersTest {
                           holds AGE me HOST
                         queue /cur/queue: 4 ready; the oldest element is AGE old
                         lock /cur/rw: 2 holders, 1 waiter
-                          holds AGE me HOST
-                          holds AGE me HOST
+                          holds AGE me HOST shared
+                          holds AGE me HOST shared
                           waits AGE ours HOST
                         lock /cur/selector: 1 holder, 0 waiters
                           holds AGE sam HOST
