@@ -73,6 +73,7 @@ final class GetCommand extends ServiceCommand {
                 at == null
                         ? client.raw().get(path.value(), wanted).map(current -> new Value(current, false))
                         : pastValue(client, at.point()));
+        mentionDoubt();
         ServerReply.Data reply = value.reply();
         byte[] data = reply.data();
         if (!raw) {
@@ -86,6 +87,15 @@ final class GetCommand extends ServiceCommand {
             environment().console().out().writeVerbatim(data);
         }
         return Cli.OK;
+    }
+
+    /** The other commands reject a zxid that may be a time of day. This one has always accepted it, so it only warns. */
+    private void mentionDoubt() {
+        Zxid zxid = at == null ? null : at.point().zxid();
+        String doubt = at == null ? null : at.doubt();
+        if (doubt != null && zxid != null && zxid.epoch() > 1) {
+            environment().console().printError("read as a zxid: " + doubt);
+        }
     }
 
     /**

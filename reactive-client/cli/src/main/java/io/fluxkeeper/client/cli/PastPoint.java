@@ -1,8 +1,10 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,19 +20,21 @@ record PastPoint(PointInTime point, @Nullable String doubt) {
 
     /** The accepted forms, for help texts and errors. */
     static final String FORMS = "an age (10m, 1h30m), a time today (14:05:00), a date with an optional time"
-            + " (2026-01-31 14:05, 2026-01-31T13:05:00Z) or a zxid (4:17)";
+            + " (2026-01-31 14:05, 2026-01-31T13:05:00Z) or a zxid (4:170)";
 
     /** Formats a point so that {@link PastPointConverter} reads back exactly the same one. */
     static String text(PointInTime point) {
         Long millis = point.timeMillis();
-        return millis == null
-                ? String.valueOf(point.zxid())
-                : Instant.ofEpochMilli(millis).toString();
+        if (millis != null) {
+            return Instant.ofEpochMilli(millis).toString();
+        }
+        Zxid zxid = Objects.requireNonNull(point.zxid());
+        return PastPointConverter.isAmbiguous(zxid.toString()) ? Long.toString(zxid.value()) : zxid.toString();
     }
 
     /** Like {@link #text}, for use in a sentence. */
     static String describe(PointInTime point) {
-        return (point.zxid() == null ? "" : "zxid ") + text(point);
+        return point.zxid() == null ? text(point) : "zxid " + point.zxid();
     }
 
     /** Returns the doubt about a point that was given to the command, if that point may have caused the failure. */

@@ -63,7 +63,7 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
         if (ZXID.matcher(text).matches()) {
             return zxid(text);
         }
-        Instant now = clock.instant();
+        Instant now = now();
         Instant time;
         try {
             String age = text.replaceFirst(" +ago$", "");
@@ -79,15 +79,31 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
         return new PastPoint(PointInTime.ofEpochMillis(Math.max(0, time.toEpochMilli())), null);
     }
 
+    /**
+     * Whether the text is both a zxid and a time of day. As a zxid, a time would name a very old point, and a revert to it would delete
+     * whatever is younger. The first zxids of a new ensemble are exempt, because every new user meets them.
+     */
+    static boolean isAmbiguous(String text) {
+        return HOURS_AND_MINUTES.matcher(text).matches() && !text.matches("1:[1-5][0-9]");
+    }
+
+    Instant now() {
+        return clock.instant();
+    }
+
     private PastPoint zxid(String text) {
         Zxid zxid = new Arguments.ZxidConverter().convert(text);
         long number = zxid.value();
+        if (isAmbiguous(text)) {
+            return unlikelyZxid(
+                    zxid,
+                    text + " can be a time of day or a zxid; give " + text + ":00 for the time, or " + number
+                            + " for the zxid");
+        }
         if (text.contains(":")) {
+            String doubt = text + " was read as a zxid; for a time of day, add the seconds: " + text + ":00";
             return new PastPoint(
-                    PointInTime.of(zxid),
-                    HOURS_AND_MINUTES.matcher(text).matches()
-                            ? text + " was read as a zxid; for a time of day, add the seconds: " + text + ":00"
-                            : null);
+                    PointInTime.of(zxid), HOURS_AND_MINUTES.matcher(text).matches() ? doubt : null);
         }
         if (zxid.epoch() == 1 && number >= EPOCH_MILLIS_MIN) {
             return unlikelyZxid(zxid, notAZxid(text, "milliseconds", Instant.ofEpochMilli(number)));
@@ -100,7 +116,7 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
                 number >= EPOCH_SECONDS_MIN
                         ? notAZxid(text, "seconds", Instant.ofEpochSecond(number))
                         : "an age must have a unit, such as " + text + "s, " + text + "m or " + text
-                                + "h; a zxid looks like 4:17");
+                                + "h; a zxid looks like 4:170");
     }
 
     /** Handles a number that is unlikely to be the zxid of a transaction. */

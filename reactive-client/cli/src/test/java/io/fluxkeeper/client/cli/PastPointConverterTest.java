@@ -19,8 +19,10 @@ class PastPointConverterTest {
 
     @ParameterizedTest
     @CsvSource({
-        "4:17, 4:17",
-        "14:05, 14:5",
+        "4:170, 4:170",
+        "1:30, 1:30",
+        "14:5, 14:5",
+        "15393162788894, 15393162788894",
         "1099511627793, 1:17",
         "90s, 2026-01-31T14:58:30Z",
         "1h30m ago, 2026-01-31T13:30:00Z",
@@ -45,6 +47,9 @@ class PastPointConverterTest {
         "16:30:00, in the future",
         "2027-01-01, in the future",
         "10, 10m",
+        "14:30, or 15393162788894 for the zxid",
+        "9:05, give 9:05:00 for the time",
+        "01:30, give 01:30:00",
         "1769864700, give 2026-01-31T13:05:00Z",
         "1769864700000, give 2026-01-31T13:05:00Z",
         "99999999999999999999, a zxid must",
@@ -63,8 +68,8 @@ class PastPointConverterTest {
 
     @Test
     void getStillTakesSmallZxids() {
-        assertThat(PastPoint.text(new PastPointConverter.AnyZxid().convert("10").point()))
-                .isEqualTo("0:10");
+        assertThat(new PastPointConverter.AnyZxid().convert("10").point()).isEqualTo(PointInTime.of(new Zxid(10)));
+        assertThat(new PastPointConverter.AnyZxid().convert("4:17").point()).isEqualTo(PointInTime.of(Zxid.of(4, 17)));
         assertThat(new PastPointConverter.AnyZxid().convert("1798742003603").point())
                 .isEqualTo(PointInTime.of(new Zxid(1_798_742_003_603L)));
     }
