@@ -85,7 +85,8 @@ async function purge() {
   const { path } = shown;
   const question = `Erase the past of ${path} and of everything below it? Its earlier values and deleted znodes can then never be read`
     + " or restored. Current values stay, so replace a leaked secret first. This also empties the change log: the History of every"
-    + " znode starts anew, and watches that lag behind are reset. Existing backups are not changed.";
+    + " znode starts anew, and watches that lag behind are reset. Existing backups are not changed. Its ancestors can then no"
+    + " longer be reverted to an earlier point, so finish any revert first.";
   if (await confirmDialog(question, "Purge")) {
     await change("DELETE", "past", { path });
     undo.dismiss();

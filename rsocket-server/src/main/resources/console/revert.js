@@ -63,10 +63,12 @@ function fill(planned) {
   $("revert").disabled = plan.transactions === 0;
 }
 
-function summary({ counts, transactions }) {
+function summary({ path, steps, counts, transactions }) {
   const writes = Object.entries(ACTIONS).filter(([action]) => counts[action] > 0)
     .map(([action, verb]) => `${verb} ${counted(counts[action], "znode")}`);
-  return transactions === 0 ? "There is nothing to revert." : `The revert will ${new Intl.ListFormat("en").format(writes)}, `
+  const tooEarly = steps[0]?.path === path && steps[0].action === "DELETE"
+    ? `Warning: ${escapeInvisible(path)} did not exist at that point, so it is deleted with all its descendants. ` : "";
+  return transactions === 0 ? "There is nothing to revert." : `${tooEarly}The revert will ${new Intl.ListFormat("en").format(writes)}, `
     + (transactions === 1 ? "in one transaction." : `in ${number(transactions)} transactions. Clients can see the states in between.`);
 }
 

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -93,7 +94,9 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         return new ZnodeHandle(this, ZnodePath.of(path), Freshness.local());
     }
 
-    /** Returns the tree as it was at a time on the leader's clock, to read it or to revert a subtree to it. */
+    /** Returns the tree as it was at a time on the leader's clock, to read it or to revert a subtree to it. A time after the last
+     * transaction means the present.
+     */
     public PastTree asOf(Instant time) {
         return asOf(PointInTime.ofEpochMillis(time.toEpochMilli()));
     }
@@ -109,7 +112,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /** Reads how far back the past of a subtree reaches. The path need not exist. */
-    public Mono<ServerReply.Reach> pastReach(String path) {
+    public Mono<PastReach> pastReach(String path) {
         return root.checked(() -> PastPages.of(session, root.resolve(path)).reach());
     }
 

@@ -1,5 +1,7 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.past.DeletionSearch;
+import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -7,8 +9,10 @@ import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -19,6 +23,7 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +175,29 @@ public final class RawClient {
 
     Mono<ZnodeHistory> history(ZnodePath path, @Nullable Zxid at, int limit, Freshness freshness) {
         return root.checked(() -> new HistoryReader(session, root.resolve(path)).list(at, limit, freshness));
+    }
+
+    /**
+     * Searches the past for the point just before a subtree was last deleted, which may have taken many transactions. Empty if it finds no
+     * deletion. Deletes within a few seconds of each other count as one.
+     *
+     * @param now the time from which to search backwards
+     */
+    public Mono<PointInTime> beforeDeletion(String path, Instant now) {
+        return root.checked(() -> {
+            ZnodePath top = root.resolve(path);
+            return new HistoryReader(session, top)
+                    .list(null, 1, Freshness.linearizable())
+                    .flatMap(history -> {
+                        Zxid deleted = history.revisions().stream()
+                                .filter(revision -> revision.type() == EventType.DELETED)
+                                .map(ZnodeHistory.Revision::zxid)
+                                .findFirst()
+                                .orElse(null);
+                        return DeletionSearch.find(PastPages.of(session, top), deleted, now.toEpochMilli());
+                    })
+                    .map(DeletionSearch.Start::at);
+        });
     }
 
     /**

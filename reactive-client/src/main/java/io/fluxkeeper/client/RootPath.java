@@ -4,6 +4,7 @@ import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
@@ -77,10 +78,9 @@ record RootPath(ZnodePath top) {
             return (T) new OperationResult.Created(relative(created.path()), created.stat());
         } else if (answer instanceof PastEntry entry) {
             return (T) entry.with(relative(entry.path()), entry.then());
-        } else if (answer instanceof ServerReply.Reach reach) {
+        } else if (answer instanceof PastReach reach) {
             ZnodePath limitedBy = reach.limitedBy();
-            return (T) new ServerReply.Reach(
-                    reach.zxid(), reach.timeMillis(), limitedBy == null ? null : relative(limitedBy));
+            return (T) new PastReach(reach.zxid(), reach.timeMillis(), limitedBy == null ? null : relative(limitedBy));
         } else if (answer instanceof TreeEvent.OfZnode event) {
             return (T) event(event);
         }

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
@@ -100,12 +101,12 @@ class RootPathResponsesTest {
     void pathsInThePastBecomeRelative() {
         ZnodePath path = ZnodePath.of("/app/a");
         Flux<Object> absolute =
-                Flux.just(PastEntry.unknown(path, PastEntry.Status.DENIED), new ServerReply.Reach(ZXID, 5, path));
+                Flux.just(PastEntry.unknown(path, PastEntry.Status.DENIED), new PastReach(ZXID, 5, path));
 
         assertThat(new RootPath(ZnodePath.of("/app")).relative(absolute).toIterable())
                 .containsExactly(
                         PastEntry.unknown(ZnodePath.of("/a"), PastEntry.Status.DENIED),
-                        new ServerReply.Reach(ZXID, 5, ZnodePath.of("/a")));
+                        new PastReach(ZXID, 5, ZnodePath.of("/a")));
     }
 
     @Test

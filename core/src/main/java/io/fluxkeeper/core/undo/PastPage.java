@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.tree.Ancestry;
@@ -31,11 +32,7 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
      * @param end the first key that {@code found} does not cover; null if it covers all
      */
     ServerReply build(
-            TreeMap<String, PathVersions> found,
-            @Nullable String end,
-            Zxid applied,
-            ServerReply.Reach reach,
-            int bytesMax) {
+            TreeMap<String, PathVersions> found, @Nullable String end, Zxid applied, PastReach reach, int bytesMax) {
         List<PastEntry> entries = new ArrayList<>();
         String current = range.firstIn(tree);
         String next = null;
@@ -80,7 +77,7 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
         return znode == null || Objects.equals(request.length(), 0) ? 0 : znode.dataLength();
     }
 
-    private ServerReply page(List<PastEntry> entries, @Nullable String next, Zxid applied, ServerReply.Reach reach) {
+    private ServerReply page(List<PastEntry> entries, @Nullable String next, Zxid applied, PastReach reach) {
         ZnodePath parent = request.path().parent();
         boolean orphan = request.changed() && parent != null && tree.get(parent.value()) == null;
         ZnodePath missing = orphan

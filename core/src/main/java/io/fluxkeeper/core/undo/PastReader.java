@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param identities its identities that are still valid
  */
 public record PastReader(List<Identity> identities, boolean aclsEnforced) {
+    boolean isUnrestricted() {
+        return !aclsEnforced || AccessRules.isSuper(identities);
+    }
+
     boolean may(int permission, Znode znode) {
         return allows(permission, znode.acl());
     }

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.undo;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
@@ -155,7 +156,7 @@ public final class PastScan {
                     "the past of /zookeeper and its descendants is not kept");
         }
         Horizons.Limit limit = limit();
-        ServerReply.Reach reach = new ServerReply.Reach(
+        PastReach reach = new PastReach(
                 new Zxid(limit.moment().zxid()), cut.earliestMillis(limit.moment()), visible(limit.directory()));
         if (request.at() == null) {
             return new ServerReply.Past(applied, cut.point(), List.of(), null, reach, null);
@@ -183,6 +184,9 @@ public final class PastScan {
         if (!shown.contains(new ZnodePath(directory))) {
             return shown;
         }
+        if (reader.isUnrestricted()) {
+            return new ZnodePath(directory);
+        }
         for (String name : directory.substring(shown.value().length()).split("/")) {
             Znode parent = tree.get(shown.value());
             if (name.isEmpty()) {
@@ -197,7 +201,7 @@ public final class PastScan {
         return shown;
     }
 
-    private Refused tooOld(Zxid applied, ServerReply.Reach reach) {
+    private Refused tooOld(Zxid applied, PastReach reach) {
         ZnodePath top = request.path();
         String why = reach.limitedBy() == null
                 ? ""

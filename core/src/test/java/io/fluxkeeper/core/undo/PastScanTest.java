@@ -132,6 +132,7 @@ class PastScanTest {
     void theReachDoesNotNameAZnodeBelowAClosedOne() {
         peer.put("/closed/secret", "x");
         setAcl("/closed", CLOSED);
+        peer.delete("/closed/secret");
         peer.write(new RecipeOperation.Purge(ZnodePath.of("/closed/secret")));
 
         assertThat(peer.reach("/", STRANGER).limitedBy()).isEqualTo(ZnodePath.of("/closed"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -133,7 +134,7 @@ final class UndoHarness {
         return past(path, at, Identity.SUPER);
     }
 
-    ServerReply.Reach reach(String path, Identity who) {
+    PastReach reach(String path, Identity who) {
         return ((ServerReply.Past) page(path, null, null, who)).reach();
     }
 

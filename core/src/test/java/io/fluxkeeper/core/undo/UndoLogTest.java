@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -84,7 +85,7 @@ class UndoLogTest {
     @Test
     void theReachIsExactlyWhereReadsStartToSucceed() {
         churn("/busy/%d");
-        ServerReply.Reach reach = peer.reach("/", Identity.SUPER);
+        PastReach reach = peer.reach("/", Identity.SUPER);
 
         assertThat(reach.limitedBy()).isEqualTo(ZnodePath.of("/busy"));
         assertThat(peer.past("/", PointInTime.of(reach.zxid()))).containsExactly("/=", "/busy=");

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -39,7 +40,7 @@ public record PastPages(Source source, ZnodePath path) {
                 path);
     }
 
-    public Mono<ServerReply.Reach> reach() {
+    public Mono<PastReach> reach() {
         return one(new ClientRequest.GetPast(path, null, null, false, null, 0, 0, ReadStamp.NONE))
                 .map(ServerReply.Past::reach);
     }

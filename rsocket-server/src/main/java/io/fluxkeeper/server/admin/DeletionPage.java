@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.past.DeletionSearch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -24,7 +25,8 @@ public record DeletionPage(LocalPast past) implements AdminEndpoint {
         if (Zxid.ZERO.equals(deleted)) {
             throw new AdminRequestException("zxid must be that of the transaction that deleted " + path);
         }
-        return past.exclusively(() -> LocalPast.bounded(DeletionSearch.find(past.pages(path), deleted)))
+        return past.exclusively(() ->
+                        LocalPast.bounded(DeletionSearch.find(past.pages(path), deleted, System.currentTimeMillis())))
                 .map(start -> AdminResponse.json(new Found(path.value(), PastJson.point(start.at()), start.znodes())))
                 .switchIfEmpty(Mono.error(() -> new AdminRequestException(
                         HttpResponseStatus.NOT_FOUND,

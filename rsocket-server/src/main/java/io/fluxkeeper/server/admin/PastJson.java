@@ -2,9 +2,9 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Instant;
 import java.util.Base64;
@@ -25,7 +25,7 @@ final class PastJson {
                 : zxid.toString();
     }
 
-    static Map<String, @Nullable Object> reach(ServerReply.Reach reach) {
+    static Map<String, @Nullable Object> reach(PastReach reach) {
         ZnodePath limitedBy = reach.limitedBy();
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("zxid", reach.zxid().toString());

@@ -12,7 +12,6 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -233,10 +232,6 @@ class RevertTest {
         client.raw()
                 .setAcl("/acl", List.of(ANNAS, new Acl(Acl.READ, new Identity("ip", "10.0.0.2"))))
                 .block(SOON);
-        assertThat(client.asOf(good).previewRevert("/acl").block(SOON).steps())
-                .extracting(RevertStep::action)
-                .containsExactly(RevertStep.Action.KEEP);
-        put("/acl", "for carl");
 
         assertRefused(client.asOf(good).previewRevert("/acl"), ErrorCode.INVALID_ACL, "reopen");
         assertRefused(peer.client().asOf(good).previewRevert("/acl", true), ErrorCode.NO_AUTH, "/acl");

@@ -206,7 +206,7 @@ public sealed interface ServerReply {
             PointInTime at,
             List<PastEntry> entries,
             @Nullable String next,
-            Reach reach,
+            PastReach reach,
             @Nullable ZnodePath missing)
             implements ServerReply {
         /** The approximate size in JSON of an entry without its path, ACLs and data. */
@@ -242,16 +242,6 @@ public sealed interface ServerReply {
                             .sum();
         }
     }
-
-    /**
-     * How far back the past of a subtree reaches.
-     *
-     * @param zxid the earliest zxid at which it can be read
-     * @param timeMillis the earliest time at which it can be read
-     * @param limitedBy the path at or below which older versions were dropped early or purged, so that other paths may reach
-     *     further back; null if no path reaches further
-     */
-    record Reach(Zxid zxid, long timeMillis, @Nullable ZnodePath limitedBy) {}
 
     /**
      * @param paths the sorted paths of the ephemeral znodes

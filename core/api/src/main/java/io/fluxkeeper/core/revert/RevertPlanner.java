@@ -203,8 +203,7 @@ public final class RevertPlanner {
             raiseCounter(node, then, now.sequence(), operations, notes);
         }
         List<Acl> acl = aclFor(entry, then, notes);
-        boolean setsAcl = (acl != null || !entry.sameData())
-                && !RestoredAcl.explicit(now.acl()).equals(acl);
+        boolean setsAcl = !RestoredAcl.explicit(now.acl()).equals(acl);
         if (setsAcl) {
             // The ACL comes last, since it may take away the permissions that the other writes need.
             operations.add(new Operation.SetAcl(
@@ -217,25 +216,25 @@ public final class RevertPlanner {
         return new RevertStep(entry.path(), RevertStep.Action.UPDATE, !entry.sameData(), setsAcl, joined(notes));
     }
 
-    /** Returns the ACL to restore; null if every choice would grant something that was taken away. */
-    private @Nullable List<Acl> aclFor(PastEntry entry, PastZnode then, List<String> notes) {
+    private List<Acl> aclFor(PastEntry entry, PastZnode then, List<String> notes) {
         List<Acl> old = RestoredAcl.explicit(then.acl());
         List<Acl> acl = reopen ? old : RestoredAcl.strictest(entry, then);
+        if (acl == null) {
+            // Keeping the new ACL is no safe choice either: it may be the accident that has exposed the znode.
+            throw failure(
+                    ErrorCode.INVALID_ACL,
+                    entry.path(),
+                    "the ACL of " + entry.path() + " has changed, and both the old and the new one grant"
+                            + " permissions that the other does not: use the option to reopen znodes, which restores the old ACLs exactly");
+        }
         if (!old.equals(acl)) {
             notes.add("its old ACL is not restored, because it grants permissions that were taken away since");
         }
         return acl;
     }
 
-    private List<Acl> requireWritable(PastEntry entry, @Nullable List<Acl> acl) {
+    private List<Acl> requireWritable(PastEntry entry, List<Acl> acl) {
         ZnodePath path = entry.path();
-        if (acl == null) {
-            throw failure(
-                    ErrorCode.INVALID_ACL,
-                    path,
-                    "the ACL of " + path + " has changed, and both the old and the new one grant"
-                            + " permissions that the other does not: use the option to reopen znodes, which restores the old ACL");
-        }
         if (!entry.admin() && RestoredAcl.hasDigests(acl)) {
             throw failure(
                     ErrorCode.NO_AUTH,

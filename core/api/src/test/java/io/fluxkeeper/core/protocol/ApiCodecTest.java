@@ -235,7 +235,7 @@ class ApiCodecTest {
                                         true,
                                         ACL)),
                         PATH + "/",
-                        new ServerReply.Reach(ZXID, 7, PATH),
+                        new PastReach(ZXID, 7, PATH),
                         PATH),
                 new ServerReply.History(
                         ZXID,

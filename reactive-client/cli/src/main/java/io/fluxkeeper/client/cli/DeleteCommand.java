@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -115,6 +116,7 @@ final class DeleteCommand extends ServiceCommand {
         } finally {
             if (!gone && deletion.deleted() > 0) {
                 environment().console().printError("stopped after deleting " + OutputFormat.znodes(deletion.deleted()));
+                mentionRevert(deletion.before());
             }
         }
         if (!gone) {
@@ -129,15 +131,16 @@ final class DeleteCommand extends ServiceCommand {
                         .put("path", path.value())
                         .put("zxid", deletion.zxid().toString())
                         .put("deleted", deletion.deleted()));
-        if (environment().root().prompt() != null) {
-            mentionRevert(service, deletion.before());
+        Zxid before = deletion.before();
+        PastReach reach = environment().root().prompt() == null ? null : PastEntries.reachIfKnown(service, path);
+        if (before != null && reach != null && !reach.zxid().isAfter(before)) {
+            mentionRevert(before);
         }
         return Cli.OK;
     }
 
-    private void mentionRevert(BlockingClient service, @Nullable Zxid before) throws InterruptedException {
-        ServerReply.Reach reach = PastEntries.reachIfKnown(service, path);
-        if (before != null && reach != null && !reach.zxid().isAfter(before)) {
+    private void mentionRevert(@Nullable Zxid before) {
+        if (before != null) {
             environment()
                     .console()
                     .printError(PrintedCommand.introduction(environment(), "to undo this")

@@ -3,8 +3,8 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.ZnodeHistory;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Instant;
@@ -99,7 +99,7 @@ final class HistoryCommand extends ServiceCommand {
         if (at != null || command.getParseResult().hasMatchedOption("--count")) {
             throw new CommandLine.ParameterException(command, "--reach cannot be combined with --at or --count");
         }
-        ServerReply.Reach reach = service.await(service.forReads().pastReach(path.value()));
+        PastReach reach = service.await(service.forReads().pastReach(path.value()));
         ZnodePath limitedBy = reach.limitedBy();
         print(
                 () -> describe(reach),
@@ -112,13 +112,13 @@ final class HistoryCommand extends ServiceCommand {
     }
 
     private void mentionReach(BlockingClient service) throws InterruptedException {
-        ServerReply.Reach reach = PastEntries.reachIfKnown(service, path);
+        PastReach reach = PastEntries.reachIfKnown(service, path);
         if (reach != null) {
             environment().console().printError(describe(reach));
         }
     }
 
-    private String describe(ServerReply.Reach reach) {
+    private String describe(PastReach reach) {
         return path + " can be read and reverted back to "
                 + PastPoint.text(PointInTime.ofEpochMillis(reach.timeMillis()))
                 + " (zxid " + reach.zxid() + ")"

@@ -6,6 +6,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
@@ -49,8 +50,7 @@ final class PastEntries {
     }
 
     /** Returns how far back the past of a subtree reaches, for a hint. Null if the ensemble cannot say, such as an older one. */
-    static ServerReply.@Nullable Reach reachIfKnown(BlockingClient service, ZnodePath path)
-            throws InterruptedException {
+    static @Nullable PastReach reachIfKnown(BlockingClient service, ZnodePath path) throws InterruptedException {
         try {
             return service.await(service.forReads().pastReach(path.value()));
         } catch (FluxkeeperException unknown) {

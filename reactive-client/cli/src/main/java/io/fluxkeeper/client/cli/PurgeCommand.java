@@ -1,10 +1,13 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import reactor.core.publisher.Mono;
 
 @Command(
         name = "purge",
@@ -13,6 +16,7 @@ import picocli.CommandLine.Parameters;
             "Erases the past of a subtree for good, for example after a secret has leaked.",
             PurgeCommand.LIMITS,
             PurgeCommand.SIDE_EFFECT,
+            PurgeCommand.ANCESTORS,
             ""
         })
 final class PurgeCommand extends ServiceCommand {
@@ -20,11 +24,17 @@ final class PurgeCommand extends ServiceCommand {
     static final String SIDE_EFFECT =
             "The change log is emptied: the history of every znode starts anew, and watches that lag behind are reset.";
 
+    static final String ANCESTORS =
+            "Its ancestors can then no longer be listed or reverted as they were before, so finish any revert first.";
+
     @Option(
             names = {"-y", "--yes"},
             order = 1,
             description = "Purge without asking. Required without a terminal.")
     private boolean yes;
+
+    @Option(names = "--force", order = 2, description = "Purge even if no trace of PATH is found.")
+    private boolean force;
 
     @Parameters(
             paramLabel = "PATH",
@@ -35,8 +45,15 @@ final class PurgeCommand extends ServiceCommand {
     @Override
     int run(BlockingClient service) throws InterruptedException {
         Console console = environment().console();
+        if (!force && !hasTrace(service)) {
+            console.printError("nothing was purged: " + path
+                    + " does not exist, is not in the change log, and did not exist when its past begins."
+                    + " Check the spelling, or pass --force");
+            return Cli.REFUSED;
+        }
         console.printError(LIMITS);
         console.printError(SIDE_EFFECT);
+        console.printError(ANCESTORS);
         if (!yes) {
             Prompt prompt = environment().root().prompt();
             if (prompt == null) {
@@ -53,5 +70,20 @@ final class PurgeCommand extends ServiceCommand {
                 () -> "purged; the past of " + path + " now begins at zxid " + zxid,
                 () -> new JsonLine().put("path", path.value()).put("zxid", zxid.toString()));
         return Cli.OK;
+    }
+
+    /** A mistyped path would leave the secret in place, and still empty the change log. */
+    private boolean hasTrace(BlockingClient service) throws InterruptedException {
+        FluxkeeperClient client = service.forWrites();
+        Mono<Boolean> inHistory = client.at(path.value())
+                .history(null, 1)
+                .map(history -> !history.revisions().isEmpty());
+        Mono<Boolean> atFirst = client.pastReach(path.value())
+                .flatMap(reach -> client.asOf(reach.zxid()).get(path.value()))
+                .hasElement();
+        // If the past cannot be read, the purge itself decides whether it is allowed.
+        return service.awaitEnd(inHistory
+                .flatMap(found -> found ? Mono.just(true) : atFirst)
+                .onErrorReturn(FluxkeeperException.class, true));
     }
 }

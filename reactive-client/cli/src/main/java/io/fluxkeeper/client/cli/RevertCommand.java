@@ -2,11 +2,16 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.past.RevertWriter;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +20,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import reactor.core.publisher.Mono;
 
 @Command(
         name = "revert",
@@ -50,12 +59,17 @@ final class RevertCommand extends ServiceCommand {
 
     @Option(
             names = "--to",
-            order = 1,
-            required = true,
+            order = 0,
             paramLabel = PastPoint.LABEL,
             converter = PastPointConverter.class,
             description = "The point to go back to: " + PastPoint.FORMS + ".")
     private @Nullable PastPoint to;
+
+    @Option(
+            names = "--undelete",
+            order = 1,
+            description = "Instead of --to: go back to just before PATH was last deleted.")
+    private boolean undelete;
 
     @ArgGroup
     private Answer answer = new Answer();
@@ -75,16 +89,23 @@ final class RevertCommand extends ServiceCommand {
             description = "The root of the subtree, which may have been deleted.")
     private ZnodePath path = ZnodePath.ROOT;
 
+    @Spec
+    private @Nullable CommandSpec spec;
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
+        if (undelete == (to != null)) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "exactly one of --to and --undelete is required");
+        }
         Console console = environment().console();
         Prompt prompt = environment().root().prompt();
         boolean mayWrite = answer.yes || answer.code != null || prompt != null && !answer.dryRun;
         FluxkeeperClient client = mayWrite ? service.forWrites() : service.forReads();
         Revert revert;
         try {
-            revert = service.awaitEnd(
-                    client.asOf(Objects.requireNonNull(to).point()).previewRevert(path.value(), reopen));
+            Mono<PointInTime> point = to == null ? beforeDeletion(client) : Mono.just(to.point());
+            revert = service.awaitEnd(point.flatMap(at -> client.asOf(at).previewRevert(path.value(), reopen)));
         } catch (FluxkeeperException failure) {
             if (!Failures.hasCode(failure, ErrorCode.INVALID_ACL)) {
                 throw failure;
@@ -104,9 +125,44 @@ final class RevertCommand extends ServiceCommand {
         return isConfirmed(revert, prompt) ? apply(service, revert, previewed) : Cli.REFUSED;
     }
 
+    private Mono<PointInTime> beforeDeletion(FluxkeeperClient client) {
+        return client.raw()
+                .beforeDeletion(path.value(), new PastPointConverter().now())
+                .switchIfEmpty(Mono.error(() -> new NoNodeException(ServerReply.Refused.at(
+                        Zxid.ZERO,
+                        ErrorCode.NO_NODE,
+                        path.value(),
+                        "found no deletion of " + path + " in its past; name a point with --to"))));
+    }
+
+    /** A recursive delete may take many transactions, and history shows only the last, so users tend to pick a zxid among them. */
+    private void warnIfAmidDeletion(BlockingClient service, Revert revert) throws InterruptedException {
+        Zxid at = revert.at().zxid();
+        if (undelete || at == null) {
+            return;
+        }
+        long before = service.awaitEnd(service.forReads()
+                .asOf(RevertWriter.before(at))
+                .entries(path.value(), PastEntries.ALL_LEVELS, false)
+                .count()
+                .onErrorReturn(RefusedException.class, 0L)); // the path or its past may begin at that very point
+        if (before > revert.steps().size()) {
+            environment()
+                    .console()
+                    .printError(
+                            "WARNING: transaction " + at + " deleted "
+                                    + OutputFormat.znodes(
+                                            before - revert.steps().size()) + " in " + path
+                                    + ", which this revert does not restore. To go back to before the whole deletion, use --undelete instead of --to");
+        }
+    }
+
     private void printPreview(BlockingClient service, Revert revert) throws InterruptedException {
         RevertPreview preview = new RevertPreview(path, revert);
         if (revert.steps().isEmpty()) {
+            if (service.awaitNullable(service.forReads().raw().exists(path.value())) == null) {
+                warnIfAmidDeletion(service, revert);
+            }
             PastEntries.requireExists(service, path);
             print(
                     () -> "Nothing to revert: " + path + " is as it was at " + PastPoint.describe(revert.at()) + ".",
@@ -117,7 +173,10 @@ final class RevertCommand extends ServiceCommand {
             revert.steps().forEach(step -> print(() -> "", () -> RevertPreview.json(step)));
         }
         printLines(() -> preview.lines(all), preview::json);
-        if (preview.deletesTop()) {
+        if (preview.doesToTop(RevertStep.Action.CREATE)) {
+            warnIfAmidDeletion(service, revert);
+        }
+        if (preview.doesToTop(RevertStep.Action.DELETE)) {
             environment()
                     .console()
                     .printError("WARNING: " + path

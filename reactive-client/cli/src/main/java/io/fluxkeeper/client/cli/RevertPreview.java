@@ -16,11 +16,10 @@ import java.util.stream.Stream;
 record RevertPreview(ZnodePath path, Revert revert) {
     private static final int STEPS_SHOWN = 20;
 
-    /** Whether the revert deletes the subtree's root, which usually means that the point in time is too early. */
-    boolean deletesTop() {
+    /** Whether the revert does this to the subtree's root. */
+    boolean doesToTop(RevertStep.Action action) {
         return revert.steps().stream()
-                .anyMatch(step ->
-                        step.action() == RevertStep.Action.DELETE && step.path().equals(path));
+                .anyMatch(step -> step.action() == action && step.path().equals(path));
     }
 
     List<String> lines(boolean all) {

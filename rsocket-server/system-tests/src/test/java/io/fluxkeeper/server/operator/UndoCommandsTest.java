@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperAdmin;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEntry;
@@ -117,7 +118,7 @@ class UndoCommandsTest {
                 .doesNotContain("numChildren");
         fails(1, "did not exist", "ls", "--at", then, "/list/new");
         fails(2, "--allow-stale", "ls", "--at", then, "--allow-stale", "/list");
-        fails(1, "add the seconds: 14:05:00", "tree", "--at", "14:05", "/list");
+        fails(2, "give 14:05:00 for the time", "tree", "--at", "14:05", "/list");
     }
 
     @Test
@@ -279,13 +280,48 @@ class UndoCommandsTest {
     }
 
     @Test
+    void undeleteFindsThePointBeforeADeleteOfSeveralTransactions() {
+        fill("/gone", 2_100);
+        ok("delete", "-r", "/gone");
+        Zxid last = client.at("/gone")
+                .freshness(Freshness.linearizable())
+                .history()
+                .block(SOON)
+                .revisions()
+                .get(0)
+                .zxid();
+
+        assertThat(ok("revert", "/gone", "--to", Long.toString(last.value() - 1), "--dry-run")
+                        .err())
+                .contains("deleted 1000 znodes", "--undelete");
+        fails(1, "--undelete", "revert", "/gone", "--to", Long.toString(last.value()));
+        fails(1, "found no deletion", "revert", "/never", "--undelete");
+        fails(2, "exactly one of", "revert", "/gone");
+        ok("revert", "/gone", "--undelete", "--yes");
+
+        assertThat(peer.children("/gone")).hasSize(2_100);
+    }
+
+    @Test
+    void aRecursiveDeleteThatStopsHalfWayPrintsHowToUndoIt() {
+        fill("/stopped", 1_100);
+        put("/stopped/0/closed", "");
+        ok(ANNA, "setacl", "/stopped/0", OWN);
+
+        Run stopped = fails(1, "stopped after deleting 1000 znodes", "delete", "-r", "/stopped");
+
+        ok(ANNA, "revert", "/stopped", "--to", find("to undo this, run: .* --to (\\S+)", stopped.err()), "--yes");
+        assertThat(peer.children("/stopped")).hasSize(1_100);
+    }
+
+    @Test
     void anAclIsReopenedOnlyWithTheFlag() {
         put("/reopen", "old");
         ok(ANNA, "setacl", "/reopen", OWN + ",ip:10.0.0.1:r");
         String then = put("/before-reopen", "");
-        ok(ANNA, "setacl", "/reopen", OWN + ",ip:10.0.0.2:r");
+        ok(ANNA, "setacl", "/reopen", OWN);
         assertThat(ok(ANNA, "revert", "/reopen", "--to", then).out()).contains("keep    /reopen: ", "Pass --reopen");
-        ok(ANNA, "set", "/reopen", "new");
+        ok(ANNA, "setacl", "/reopen", OWN + ",world:anyone:w");
 
         fails(1, "use --reopen", ANNA, "revert", "/reopen", "--to", then, "--yes");
         ok(ANNA, "revert", "/reopen", "--to", then, "--yes", "--reopen");
@@ -301,8 +337,10 @@ class UndoCommandsTest {
         put("/leak/key", "replaced");
 
         fails(2, "--yes", operator, "purge", "/leak/key");
+        fails(1, "Check the spelling", operator, "purge", "/leak/kye", "--yes");
         assertThat(ok("get", "--at", then, "/leak/key").lines()).containsExactly("hunter2");
-        assertThat(ok(operator, "purge", "/leak/key", "--yes").err()).contains("old backups", "change log is emptied");
+        assertThat(ok(operator, "purge", "/leak/key", "--yes").err())
+                .contains("old backups", "change log is emptied", "ancestors");
 
         fails(1, "no readable value", "get", "--at", then, "/leak/key");
         assertThat(ok("get", "--at", then, "/kept").lines()).containsExactly("old");

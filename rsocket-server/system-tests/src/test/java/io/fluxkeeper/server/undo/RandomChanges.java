@@ -12,9 +12,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -259,7 +259,7 @@ final class RandomChanges {
     /** Compares these subtrees after every transaction, by zxid and where possible by time. */
     void compare(FluxkeeperClient reader, boolean stranger, List<ZnodePath> tops) {
         for (ZnodePath top : tops) {
-            ServerReply.Reach reach = reader.pastReach(top.value())
+            PastReach reach = reader.pastReach(top.value())
                     .onErrorComplete(RefusedException.class)
                     .block(SOON);
             List<Tuple2<Integer, Object>> reads = Flux.range(0, model.copies.size())
@@ -290,7 +290,7 @@ final class RandomChanges {
     }
 
     /** @param reach null if the reader may not read the znode now */
-    private Object expected(int copy, ZnodePath top, boolean stranger, ServerReply.@Nullable Reach reach) {
+    private Object expected(int copy, ZnodePath top, boolean stranger, @Nullable PastReach reach) {
         if (reach != null && reach.zxid().isAfter(model.copies.get(copy).zxid())) {
             return ErrorCode.PAST_INCOMPLETE;
         } else if (stranger && model.wasClosedSince(copy, top)) {

@@ -1,11 +1,11 @@
-package io.fluxkeeper.server.admin;
+package io.fluxkeeper.client.past;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -38,14 +38,9 @@ class DeletionSearchTest {
             int size =
                     past.floorEntry((int) Math.min(millis, Integer.MAX_VALUE)).getValue();
             return Mono.just(new ServerReply.Past(
-                    created,
-                    at,
-                    Collections.nCopies(size, entry),
-                    null,
-                    new ServerReply.Reach(Zxid.ZERO, 0, null),
-                    null));
+                    created, at, Collections.nCopies(size, entry), null, new PastReach(Zxid.ZERO, 0, null), null));
         };
-        return DeletionSearch.find(new PastPages(source, PATH), new Zxid(past.lastKey()))
+        return DeletionSearch.find(new PastPages(source, PATH), new Zxid(past.lastKey()), past.lastKey())
                 .block();
     }
 

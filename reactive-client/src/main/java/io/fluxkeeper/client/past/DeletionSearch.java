@@ -1,9 +1,8 @@
-package io.fluxkeeper.server.admin;
+package io.fluxkeeper.client.past;
 
-import io.fluxkeeper.client.past.PastPages;
-import io.fluxkeeper.client.past.RevertWriter;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
@@ -19,25 +18,26 @@ import reactor.core.publisher.Mono;
  * root last, so most of the subtree can be gone just before the root's deletion. Nothing records which transactions belong together.
  * The search therefore finds the time of the root's deletion, and goes back from there for as long as the subtree gets larger.
  */
-final class DeletionSearch {
+public final class DeletionSearch {
     /** Deletes that are further apart than this count as separate actions. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-    /** Allows for a leader whose clock is ahead of this peer's. */
+    /** Allows for a leader whose clock is ahead of the caller's. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
 
     /** A point in time, and the size of the subtree at that point. */
-    record Start(PointInTime at, long znodes) {}
+    public record Start(PointInTime at, long znodes) {}
 
     /** The size of the subtree at a time. */
     private record Size(long millis, long znodes) {}
 
     private final PastPages pages;
     private final long earliestMillis;
-    private final long nowMillis = System.currentTimeMillis();
+    private final long nowMillis;
 
-    private DeletionSearch(PastPages pages, ServerReply.Reach reach) {
+    private DeletionSearch(PastPages pages, PastReach reach, long nowMillis) {
         this.pages = pages;
+        this.nowMillis = nowMillis;
         this.earliestMillis = reach.timeMillis();
     }
 
@@ -47,9 +47,9 @@ final class DeletionSearch {
      * @param deleted the transaction that deleted the root. If null, the search samples the past, and may miss a znode that lived for
      *     less time than has passed since
      */
-    static Mono<Start> find(PastPages pages, @Nullable Zxid deleted) {
+    public static Mono<Start> find(PastPages pages, @Nullable Zxid deleted, long nowMillis) {
         return pages.reach()
-                .map(reach -> new DeletionSearch(pages, reach))
+                .map(reach -> new DeletionSearch(pages, reach, nowMillis))
                 .flatMap(search -> deleted == null ? search.beforeLatest() : search.before(deleted));
     }
 

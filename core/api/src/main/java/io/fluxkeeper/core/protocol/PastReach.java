@@ -1,0 +1,16 @@
+package io.fluxkeeper.core.protocol;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.ZnodePath;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far back the past of a subtree reaches.
+ *
+ * @param zxid the earliest zxid at which it can be read
+ * @param timeMillis the earliest time at which it can be read
+ * @param limitedBy the path at or below which older versions were dropped early or purged, so that other paths may reach
+ *     further back; null if no path reaches further
+ */
+public record PastReach(
+        Zxid zxid, long timeMillis, @Nullable ZnodePath limitedBy) {}
