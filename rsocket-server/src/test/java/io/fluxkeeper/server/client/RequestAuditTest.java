@@ -36,6 +36,7 @@ class RequestAuditTest {
                         Routes.SESSION_HEARTBEAT,
                         Routes.SESSION_ZNODES,
                         Routes.ZNODE_HISTORY,
+                        Routes.SUBTREE_PAST,
                         Routes.ZNODE_GET,
                         Routes.ZNODE_EXISTS,
                         Routes.ZNODE_CHILDREN,
