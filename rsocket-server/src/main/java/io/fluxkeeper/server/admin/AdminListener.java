@@ -142,7 +142,7 @@ public final class AdminListener {
         operators.closeOnRevocation(request, who);
         Mono<AdminResponse> answer = operators
                 .refusal(request, who)
-                .timeout(RESPONSE_TIMEOUT)
+                .transform(Timeouts.after(RESPONSE_TIMEOUT))
                 .onErrorResume(failed -> Mono.just(errorResponse(failed)))
                 .switchIfEmpty(Mono.defer(() -> answerOperator(page, request, query, who)));
         return operators.audited(request, who, query, answer);
@@ -178,18 +178,18 @@ public final class AdminListener {
             AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
         return AdminWrite.read(request, query, who)
                 .flatMap(change -> page.change(change)
-                        .timeout(
+                        .transform(Timeouts.after(
                                 page.timeout(),
                                 Mono.just(AdminResponse.error(
                                         HttpResponseStatus.GATEWAY_TIMEOUT,
                                         "no answer within " + page.timeout().toSeconds()
-                                                + " s: the change may or may not have been applied"))))
+                                                + " s: the change may or may not have been applied")))))
                 .onErrorResume(failed -> Mono.just(errorResponse(failed)));
     }
 
     private static Mono<AdminResponse> answer(AdminEndpoint page, AdminRequest query) {
         return Mono.defer(() -> page.answer(query))
-                .timeout(page.timeout(), Mono.fromSupplier(() -> timeoutResponse(page.timeout())))
+                .transform(Timeouts.after(page.timeout(), Mono.fromSupplier(() -> timeoutResponse(page.timeout()))))
                 .onErrorResume(failed -> Mono.just(errorResponse(failed)));
     }
 

@@ -50,7 +50,7 @@ public record ConnectionsPage(AdminQuery adminQuery, FrontPort port) implements 
         return adminQuery
                 .inspectConnections(replica ->
                         open.stream().map(each -> Usage.of(replica, each)).toList())
-                .timeout(REPLICA_TIMEOUT)
+                .transform(Timeouts.after(REPLICA_TIMEOUT))
                 .onErrorReturn(List.of())
                 .map(usage -> page(open, usage, limit));
     }

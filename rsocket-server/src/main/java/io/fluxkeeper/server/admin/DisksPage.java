@@ -35,7 +35,7 @@ public record DisksPage(MemberAddresses members, PeersByClient peers) implements
                                 connected -> connected.admin().peer().measure(),
                                 FluxkeeperClient::close))
                 .map(measured -> json(address, measured))
-                .timeout(PEER_TIMEOUT, Mono.fromSupplier(() -> failure(address, "no answer")))
+                .transform(Timeouts.after(PEER_TIMEOUT, Mono.fromSupplier(() -> failure(address, "no answer"))))
                 .onErrorResume(failed -> Mono.just(failure(address, failed.getMessage())));
     }
 

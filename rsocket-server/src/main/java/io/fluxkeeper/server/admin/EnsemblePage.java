@@ -47,9 +47,9 @@ public record EnsemblePage(MemberAddresses members, PeersByClient peers) impleme
                         address,
                         token,
                         client -> client.statusOfAllPeers(PEER_TIMEOUT).next().flatMap(EnsemblePage::orFailure))
-                .timeout(
+                .transform(Timeouts.after(
                         PEER_TIMEOUT,
-                        Mono.error(() -> new NotReachableException(address + " did not answer in time", null)))
+                        Mono.error(() -> new NotReachableException(address + " did not answer in time", null))))
                 .onErrorResume(FluxkeeperException.class, failure -> Mono.just(new PeerStatus(address, null, failure)));
     }
 

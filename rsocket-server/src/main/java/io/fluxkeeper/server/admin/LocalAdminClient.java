@@ -50,7 +50,7 @@ public final class LocalAdminClient {
                             client -> action.apply(client.admin()),
                             FluxkeeperClient::close)
                     // The extra second lets the HTTP request time out first and report an unknown outcome.
-                    .timeout(TIMEOUT.plusSeconds(1))
+                    .transform(Timeouts.after(TIMEOUT.plusSeconds(1)))
                     .onErrorMap(
                             FluxkeeperException.class,
                             failed -> new AdminRequestException(statusOf(failed), String.valueOf(failed.getMessage())))

@@ -64,13 +64,14 @@ public final class LocalPast {
 
     /** Limits a read to {@link #READ_TIMEOUT}, and turns its failures into HTTP errors. */
     static <T> Mono<T> bounded(Mono<T> read) {
-        return read.timeout(
-                        READ_TIMEOUT,
-                        Mono.error(
-                                () -> new AdminRequestException(
-                                        HttpResponseStatus.SERVICE_UNAVAILABLE,
-                                        "reading the past took more than " + READ_TIMEOUT.toSeconds()
-                                                + " s, and nothing was changed; choose a smaller subtree, or use the command line")))
+        return read.transform(
+                        Timeouts.after(
+                                READ_TIMEOUT,
+                                Mono.error(
+                                        () -> new AdminRequestException(
+                                                HttpResponseStatus.SERVICE_UNAVAILABLE,
+                                                "reading the past took more than " + READ_TIMEOUT.toSeconds()
+                                                        + " s, and nothing was changed; choose a smaller subtree, or use the command line"))))
                 .onErrorMap(RefusedException.class, rejected -> AdminQuery.errorOf(rejected.refused()));
     }
 }

@@ -27,7 +27,7 @@ public record MemberAddresses(AdminQuery adminQuery, PeerId self, PeersByClient 
         return adminQuery
                 .submit(new ClientRequest.ListMembers())
                 .cast(ServerReply.Members.class)
-                .timeout(REPLICA_TIMEOUT)
+                .transform(Timeouts.after(REPLICA_TIMEOUT))
                 .onErrorComplete()
                 .filter(members -> members.version() != null)
                 .flatMapIterable(ServerReply.Members::members)

@@ -50,10 +50,10 @@ public record RecipesPage(AdminQuery adminQuery, MemberAddresses members) implem
                                         .forEach(
                                                 session -> found.put(session, new Location(member.getValue(), client))))
                                 .then(Mono.just(true))
-                                .timeout(LOOKUP_TIMEOUT.dividedBy(2))
+                                .transform(Timeouts.after(LOOKUP_TIMEOUT.dividedBy(2)))
                                 .onErrorReturn(false))
                 .reduce(true, Boolean::logicalAnd)
-                .timeout(LOOKUP_TIMEOUT, Mono.just(false))
+                .transform(Timeouts.after(LOOKUP_TIMEOUT, Mono.just(false)))
                 .map(complete -> new SessionLocations(found, complete));
     }
 

@@ -46,11 +46,11 @@ final class RevertRun {
                 .apply()
                 .doOnNext(applied::add)
                 .then(Mono.fromSupplier(() -> AdminResponse.json(progress(undoPoint()))))
-                .timeout(
+                .transform(Timeouts.after(
                         TIMEOUT,
                         Mono.error(() -> new AdminRequestException(
                                 HttpResponseStatus.GATEWAY_TIMEOUT,
-                                "the revert did not finish within " + TIMEOUT.toSeconds() + " s")))
+                                "the revert did not finish within " + TIMEOUT.toSeconds() + " s"))))
                 .onErrorMap(RefusedException.class, rejected -> AdminQuery.errorOf(rejected.refused()))
                 .onErrorResume(AdminRequestException.class, failed -> Mono.just(failure(failed)));
     }
