@@ -209,7 +209,12 @@ final class PendingRequest implements ReplyHandle, Runnable, LoadRequest {
     }
 
     private void finish(ServerReply answer) {
-        processor.answered(this, answer);
+        try {
+            processor.answered(this, answer);
+        } catch (RuntimeException | LinkageError defect) { // the load statistics measure the reply's contents
+            processor.connection.onSendFailure(defect);
+            return;
+        }
         if (sink.isCancelled() || processor.connection.isClosing()) { // skip encoding a response that will not be read
             processor.discard(answer);
         } else {
