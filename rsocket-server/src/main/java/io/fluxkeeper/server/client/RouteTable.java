@@ -167,14 +167,14 @@ final class RouteTable {
         return true;
     }
 
-    /** Lists all routes grouped by prefix, to keep the error short: {@code auth, acl.(get, set)}. */
+    /** Lists all routes grouped by prefix, to keep the error short: {@code auth, acl.(get|set)}. */
     private static String names() {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         Routes.ALL.forEach(route -> addTo(groups, route.name()));
         addTo(groups, PipelineFormat.ROUTE);
         List<String> names = new ArrayList<>();
         groups.forEach((group, members) -> names.add(
-                members.size() == 1 ? group + members.get(0) : group + "(" + String.join(", ", members) + ")"));
+                members.size() == 1 ? group + members.get(0) : group + "(" + String.join("|", members) + ")"));
         names.add(PipelineFormat.COMPACT_ROUTE);
         return String.join(", ", names);
     }

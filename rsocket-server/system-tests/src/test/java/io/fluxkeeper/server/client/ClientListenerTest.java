@@ -139,19 +139,19 @@ class ClientListenerTest {
                 client,
                 request("znode.explode", "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
-                "unknown route \"znode.explode\"; routes: session.(open, heartbeat, close, znodes), "
-                        + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
-                        + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
-                        + "settings.(list, change), peer.(clients, measure, relay, readonly), pipeline, pipeline.compact");
+                "unknown route \"znode.explode\"; routes: session.(open|heartbeat|close|znodes), "
+                        + "znode.(create|get|set|delete|exists|children|unpin|multi|when|sync|reads|list|history), "
+                        + "subtree.(past|delete), acl.(get|set), auth, whoami, watch, observe, lock, consume, ensemble.(status|members|handover), "
+                        + "settings.(list|change), peer.(clients|measure|load|relay|readonly), pipeline, pipeline.compact");
         assertRefused(
                 client,
                 request("znode\n" + "x".repeat(200), "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
                 "unknown route \"znode?" + "x".repeat(20 - "znode?".length())
-                        + "\"; routes: session.(open, heartbeat, close, znodes), "
-                        + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
-                        + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, lock, consume, ensemble.(status, members, handover), "
-                        + "settings.(list, change), peer.(clients, measure, relay, readonly), pipeline, pipeline.compact");
+                        + "\"; routes: session.(open|heartbeat|close|znodes), "
+                        + "znode.(create|get|set|delete|exists|children|unpin|multi|when|sync|reads|list|history), "
+                        + "subtree.(past|delete), acl.(get|set), auth, whoami, watch, observe, lock, consume, ensemble.(status|members|handover), "
+                        + "settings.(list|change), peer.(clients|measure|load|relay|readonly), pipeline, pipeline.compact");
         assertRefused(
                 client,
                 DefaultPayload.create("{}"),
