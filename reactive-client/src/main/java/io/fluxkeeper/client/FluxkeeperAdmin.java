@@ -49,7 +49,7 @@ public final class FluxkeeperAdmin {
     }
 
     /**
-     * Erases the past of a subtree for good, for example after a secret has leaked. Current values stay, so replace or delete the secret
+     * Permanently erases the past of a subtree, for example after a secret has leaked. Current values stay, so replace or delete the secret
      * first. This also empties the change log, so every znode's {@link ZnodeHandle#history} starts anew, and watches that lag behind are
      * reset. Once access control is in use, only operators may purge.
      *

@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
         name = "purge",
         sortOptions = false,
         description = {
-            "Erases the past of a subtree for good, for example after a secret has leaked.",
+            "Permanently erases the past of a subtree, for example after a secret has leaked.",
             PurgeCommand.LIMITS,
             PurgeCommand.SIDE_EFFECT,
             PurgeCommand.ANCESTORS,
@@ -60,7 +60,7 @@ final class PurgeCommand extends ServiceCommand {
                 console.printError("nothing was purged; without a terminal, confirm with --yes");
                 return Cli.USAGE;
             }
-            if (!prompt.confirm("Erase the past of " + path + " and its descendants for good?")) {
+            if (!prompt.confirm("Permanently erase the past of " + path + " and its descendants?")) {
                 console.printError("nothing was purged");
                 return Cli.REFUSED;
             }
