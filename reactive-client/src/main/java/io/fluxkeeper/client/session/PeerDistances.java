@@ -72,9 +72,17 @@ final class PeerDistances {
         work.dispose();
     }
 
-    /** Spares the other peers a connection if none of them can be clearly nearer. */
+    /**
+     * Spares the other peers a connection if none of them can be clearly nearer. A timing usually fails because the
+     * connection is ending, so the survey then waits, and {@link #stop} cancels it before it competes with the failover.
+     */
     private void timed(Link from, @Nullable RoundTrips own) {
-        if (from == link && (own == null || !own.isNearby())) {
+        if (from != link) {
+            return;
+        }
+        if (own == null) {
+            work = loop.after(pause, () -> survey(from));
+        } else if (!own.isNearby()) {
             survey(from);
         }
     }
