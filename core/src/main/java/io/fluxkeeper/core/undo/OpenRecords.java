@@ -30,6 +30,9 @@ final class OpenRecords {
     /** Sealing also starts when the records and their blobs take this fraction of the log's limit. */
     private static final int WEIGHT_DIVISOR = 16;
 
+    /** The last record before a seal overshoots the limit. Without room for it, the whole array would be doubled. */
+    private static final int HEADROOM_BYTES = 2 << 10;
+
     private final UndoLog.Hash hashes;
 
     /** Only ever appended to, because the store thread may still be reading an earlier prefix. */
@@ -138,7 +141,7 @@ final class OpenRecords {
 
     private byte[] clear() {
         byte[] old = out.array();
-        out = new BinaryWriter(out.size());
+        out = new BinaryWriter(out.size() + HEADROOM_BYTES);
         blobBytes = 0;
         hash = 0;
         dirty = true;

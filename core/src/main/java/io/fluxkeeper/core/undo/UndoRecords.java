@@ -4,6 +4,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.tree.Znode;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** A cursor over encoded undo records. A record is a znode, its path, and the transaction that replaced or deleted it. */
 final class UndoRecords {
@@ -13,7 +14,10 @@ final class UndoRecords {
     private int znodeAt;
     private int blobBytes;
     private Moment replaced = new Moment(0, 0);
-    private String path = "";
+    private int pathAt;
+
+    /** Null until it is asked for, because indexing a block needs no paths. */
+    private @Nullable String path;
 
     UndoRecords(byte[] bytes, int from, int to) {
         this.bytes = bytes;
@@ -44,7 +48,9 @@ final class UndoRecords {
         int end = in.readCount(1) + in.position();
         replaced = Moment.read(in);
         blobBytes = in.readInt();
-        path = in.readString();
+        pathAt = in.position();
+        path = null;
+        in.skip(in.readCount(1));
         znodeAt = in.position();
         in.skip(end - znodeAt);
         return true;
@@ -55,6 +61,9 @@ final class UndoRecords {
     }
 
     String path() {
+        if (path == null) {
+            path = new BinaryReader(bytes, pathAt, znodeAt - pathAt).readString();
+        }
         return path;
     }
 

@@ -89,12 +89,14 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         if (path.charAt(0) != '/') {
             return "a path must start with /: " + quoted(path);
         }
-        int length = path.length();
         int segmentStart = 1;
-        for (int i = 1; i <= length; i++) {
-            char c = i == length ? '/' : path.charAt(i);
+        for (int i = 1; i < path.length(); i++) {
+            char c = path.charAt(i);
+            if (c > '/' && c <= '~') {
+                continue; // most characters need only this one test
+            }
             if (c == '/') {
-                String error = length == 1 ? null : validateSegment(path, segmentStart, i);
+                String error = validateSegment(path, segmentStart, i);
                 if (error != null) {
                     return error;
                 }
@@ -103,7 +105,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
                 return String.format("character U+%04X at index %d is not allowed in a path", path.codePointAt(i), i);
             }
         }
-        return null;
+        return path.length() == 1 ? null : validateSegment(path, segmentStart, path.length());
     }
 
     private static @Nullable String validateSegment(String path, int start, int end) {
