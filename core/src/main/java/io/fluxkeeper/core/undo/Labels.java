@@ -26,12 +26,17 @@ final class Labels {
 
     /** Returns the most specific label that a block with this path can have. */
     static String of(String path) {
-        String key = sortKey(path);
-        return key.length() > LENGTH_MAX ? key.substring(0, LENGTH_MAX) : key;
+        return path.length() + 2 <= LENGTH_MAX
+                ? sortKey(path)
+                : digitOf(path) + keyOf(path.substring(0, LENGTH_MAX - 1));
     }
 
     private static String sortKey(String path) {
-        return (char) ('0' + Math.min(depthOf(path), DEPTH_MAX)) + keyOf(path) + END;
+        return digitOf(path) + keyOf(path) + END;
+    }
+
+    private static char digitOf(String path) {
+        return (char) ('0' + depthOf(path, DEPTH_MAX));
     }
 
     /** Returns the labels that cover exactly a subtree. */
@@ -52,8 +57,12 @@ final class Labels {
 
     /** The depth of a path; 0 for the root. */
     static int depthOf(String path) {
+        return depthOf(path, Integer.MAX_VALUE);
+    }
+
+    private static int depthOf(String path, int depthMax) {
         int depth = 0;
-        for (int i = path.length() > 1 ? 0 : -1; i >= 0; i = path.indexOf('/', i + 1)) {
+        for (int i = path.length() > 1 ? 0 : -1; i >= 0 && depth < depthMax; i = path.indexOf('/', i + 1)) {
             depth++;
         }
         return depth;
@@ -95,7 +104,7 @@ final class Labels {
 
     /** Returns a test for the labels that can have a path at most {@code depth} levels below {@code top}. */
     static Predicate<String> touching(String top, int depth) {
-        int first = Math.min(depthOf(top), DEPTH_MAX);
+        int first = depthOf(top, DEPTH_MAX);
         long last = (long) depthOf(top) + depth;
         List<String> subtree = depth == 0 ? List.of(sortKey(top)) : ofSubtree(top);
         return label -> {
