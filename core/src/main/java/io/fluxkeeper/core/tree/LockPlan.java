@@ -98,6 +98,18 @@ final class LockPlan {
         }
     }
 
+    /**
+     * Whether this is a temporary directory whose children are all ephemeral, and which never had any others. It then
+     * lives no longer than its lock nodes, and the undo log has nothing to restore in it.
+     */
+    static boolean holdsOnlyItsLock(ZnodeEntry entry) {
+        Znode znode = entry.znode;
+        return entry.ephemeralChildren != 0
+                && entry.ephemeralChildren == znode.creates()
+                && znode.acl() == null
+                && LockDirectory.isTemporary(znode.stat());
+    }
+
     private static boolean isUnused(Znode znode) {
         return znode.numChildren() == 0
                 && znode.creates() != 0

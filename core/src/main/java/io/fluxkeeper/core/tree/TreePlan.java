@@ -322,11 +322,14 @@ public final class TreePlan {
         return planned.size();
     }
 
-    /** Reports the existing znodes that this plan changes. Call before the plan is installed. */
+    /**
+     * Reports the existing znodes that this plan changes, except for the deleted directory of an uncontended lock. Call
+     * before the plan is installed.
+     */
     public void reportReplaced(Replacements visitor) {
         for (int i = 0; i < planned.size(); i++) {
             Planned slot = planned.get(i);
-            if (slot.entry != null) {
+            if (slot.entry != null && (slot.after != null || !LockPlan.holdsOnlyItsLock(slot.entry))) {
                 visitor.replaced(slot.path, slot.entry.znode, slot.after);
             }
         }

@@ -108,23 +108,24 @@ class UndoAccidentTest {
                 i -> new Operation.SetData(ZnodePath.of("/busy/" + i % BATCH), null, Operation.ANY_VERSION));
     }
 
-    /** Returns the zxid at which the locks were taken. */
+    /** Returns the zxid at which the locks were taken. Each gets two contenders, because one alone leaves no past. */
     private static Zxid lockAndUnlock(FluxkeeperClient client, int first) {
         List<ZnodePath> paths = IntStream.range(first, first + LOCK_BATCH)
                 .mapToObj(i -> ZnodePath.of("/locks/order-" + i))
                 .toList();
-        Zxid token = client.raw()
-                .multi(paths.stream()
-                        .<Operation>map(path -> new RecipeOperation.Lock(path, LockKind.EXCLUSIVE, 1, 1, null))
-                        .toList())
+        Function<ZnodePath, Operation> lock = path -> new RecipeOperation.Lock(path, LockKind.EXCLUSIVE, 1, 1, null);
+        Zxid holder = atEach(client, paths, lock);
+        Zxid waiter = atEach(client, paths, lock);
+        atEach(client, paths, path -> new RecipeOperation.Unlock(path, holder));
+        atEach(client, paths, path -> new RecipeOperation.Unlock(path, waiter));
+        return holder;
+    }
+
+    private static Zxid atEach(FluxkeeperClient client, List<ZnodePath> paths, Function<ZnodePath, Operation> write) {
+        return client.raw()
+                .multi(paths.stream().map(write).toList())
                 .block(SOON)
                 .zxid();
-        client.raw()
-                .multi(paths.stream()
-                        .<Operation>map(path -> new RecipeOperation.Unlock(path, token))
-                        .toList())
-                .block(SOON);
-        return token;
     }
 
     /** Reads the name, data and ACL of every znode. */
