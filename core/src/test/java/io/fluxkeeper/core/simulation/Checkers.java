@@ -71,6 +71,16 @@ final class Checkers implements Checker {
     }
 
     @Override
+    public void readIndexRequested(PeerId peer, long token) {
+        tell(checker -> checker.readIndexRequested(peer, token));
+    }
+
+    @Override
+    public void readIndexConfirmed(PeerId peer, long token, Zxid index) {
+        tell(checker -> checker.readIndexConfirmed(peer, token, index));
+    }
+
+    @Override
     public void accepted(PeerId peer, DurableRecord.Accepted vote) {
         tell(checker -> checker.accepted(peer, vote));
     }

@@ -7,33 +7,21 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.value.BlobSource;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a broadcast so that an observer sees delivered entries and snapshots before the replica does. */
+/** Wraps a broadcast so that the checkers see delivered entries, snapshots and read indexes before the replica does. */
 final class ObservedBroadcast implements AtomicBroadcast {
     private final AtomicBroadcast observed;
-    private final Consumer<ReplicatedEntry> deliveries;
-    private final Consumer<Zxid> installations;
-    private final Consumer<JointConfig> members;
+    private final Simulation simulation;
+    private final PeerId self;
 
-    /**
-     * @param installations receives the last zxid of each installed snapshot
-     * @param members receives each configuration that the broadcast adopts
-     */
-    ObservedBroadcast(
-            AtomicBroadcast observed,
-            Consumer<ReplicatedEntry> deliveries,
-            Consumer<Zxid> installations,
-            Consumer<JointConfig> members) {
+    ObservedBroadcast(AtomicBroadcast observed, Simulation simulation, PeerId self) {
         this.observed = observed;
-        this.deliveries = deliveries;
-        this.installations = installations;
-        this.members = members;
+        this.simulation = simulation;
+        this.self = self;
     }
 
     @Override
@@ -48,6 +36,9 @@ final class ObservedBroadcast implements AtomicBroadcast {
 
     @Override
     public void requestReadIndex(long token, @Nullable PeerId follower, Effects effects) {
+        if (follower == null) {
+            simulation.checkers().readIndexRequested(self, token);
+        }
         observed.requestReadIndex(token, follower, new Tap(effects));
     }
 
@@ -136,13 +127,15 @@ final class ObservedBroadcast implements AtomicBroadcast {
         @Override
         public void emit(Effect effect) {
             if (effect instanceof Effect.Deliver deliver) {
-                deliveries.accept(deliver.entry());
+                simulation.checkers().delivered(self, deliver.entry());
             } else if (effect instanceof Effect.InstallSnapshot install) {
-                installations.accept(install.zxid());
+                simulation.checkers().installed(self, install.zxid());
+            } else if (effect instanceof Effect.ReadIndexReady ready) {
+                simulation.checkers().readIndexConfirmed(self, ready.token(), ready.zxid());
             } else if (effect instanceof Effect.Persist persist
                     && persist.record() instanceof DurableRecord.MembershipUpdate remembered
                     && remembered.memory().members() != null) {
-                members.accept(remembered.memory().members());
+                simulation.knows(self, remembered.memory().members());
             }
             effects.emit(effect);
         }

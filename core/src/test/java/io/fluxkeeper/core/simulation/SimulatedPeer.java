@@ -216,11 +216,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                         "simulated",
                         false,
                         simulation.hasBusyStores() ? LargeValues.FOLDS : CheckpointBounds.DEFAULT),
-                new ObservedBroadcast(
-                        simulation.newBroadcast(ensemble, recovered.log()),
-                        entry -> simulation.checkers().delivered(id, entry),
-                        zxid -> simulation.checkers().installed(id, zxid),
-                        members -> simulation.knows(id, members)),
+                new ObservedBroadcast(simulation.newBroadcast(ensemble, recovered.log()), simulation, id),
                 recovered.state(),
                 recovered.lastBatch(),
                 recovered.versionNeeded());

@@ -36,6 +36,7 @@ import io.fluxkeeper.core.simulation.check.OnePromise;
 import io.fluxkeeper.core.simulation.check.OnlyVotersLead;
 import io.fluxkeeper.core.simulation.check.ParentCounts;
 import io.fluxkeeper.core.simulation.check.QueueBounds;
+import io.fluxkeeper.core.simulation.check.ReadIndexCoverage;
 import io.fluxkeeper.core.simulation.check.Reads;
 import io.fluxkeeper.core.simulation.check.RealTimeOrder;
 import io.fluxkeeper.core.simulation.check.Registers;
@@ -191,6 +192,7 @@ final class Simulation {
                 new OnlyVotersLead(),
                 new WriteOutcomes(model),
                 new RealTimeOrder(),
+                new ReadIndexCoverage(),
                 new SessionOrder(model),
                 new Reads(model),
                 new Sessions(model),

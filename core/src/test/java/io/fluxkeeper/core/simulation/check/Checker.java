@@ -33,6 +33,12 @@ public interface Checker {
 
     default void statusChanged(PeerId peer, Effect.Status status, Zxid lastLogged) {}
 
+    /** A peer requests a read index on its own behalf, not for a follower. */
+    default void readIndexRequested(PeerId peer, long token) {}
+
+    /** A leader has confirmed a read index, for itself or for a follower. */
+    default void readIndexConfirmed(PeerId peer, long token, Zxid index) {}
+
     /** Multi-Paxos only: a vote has become durable on that peer's disk. */
     default void accepted(PeerId peer, DurableRecord.Accepted vote) {}
 

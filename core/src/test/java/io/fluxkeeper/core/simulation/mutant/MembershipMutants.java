@@ -195,7 +195,7 @@ final class MembershipMutants {
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a new leader says how far the service is before it knows",
-                            "sync is linearizable",
+                            "sync is linearizable, read index",
                             "consensus/zab/Broadcast",
                             "            peer.log.commit(initialLast); // commit first: waiting reads take their read index on the status change\n            peer.statusChanged();\n",
                             "            peer.statusChanged();\n            peer.log.commit(initialLast);\n")
