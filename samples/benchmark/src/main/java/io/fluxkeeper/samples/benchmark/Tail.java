@@ -1,6 +1,5 @@
 package io.fluxkeeper.samples.benchmark;
 
-import io.fluxkeeper.samples.benchmark.LoadProcess.Answer;
 import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -11,13 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures latency percentiles in an open loop on a large tree, with ZooKeeper's client. The services run one after the
- * other, because one's background work would show in another's tail.
+ * Measures latency percentiles in an open loop on a large tree, with ZooKeeper's client. By default, the services run one
+ * after the other, because one's background work would show in another's tail.
  */
 @Command(
         name = "tail",
@@ -61,6 +61,13 @@ public final class Tail extends Experiment {
     @Option(names = "--launches", paramLabel = "N", description = "Repetitions with new processes.")
     private int launches = 3;
 
+    @Option(
+            names = "--turns",
+            paramLabel = "N",
+            description = "Measurements in each launch. With more than one, all services stay up and take turns, so that"
+                    + " a noisy machine affects them alike.")
+    private int turns = 1;
+
     @Option(names = "--plot", paramLabel = "FILE", description = "Draw the percentiles into this SVG file.")
     private @Nullable Path plot;
 
@@ -78,6 +85,7 @@ public final class Tail extends Experiment {
         requireRange("--seconds", seconds, 1, SECONDS_MAX);
         requireRange("--warmup-seconds", warmupSeconds, 0, SECONDS_MAX);
         requireRange("--launches", launches, 1, 100);
+        requireRange("--turns", turns, 1, 1_000);
         requireServers(serverHeap, consensus);
         if (plot != null && !Files.isDirectory(plot.toAbsolutePath().resolveSibling("."))) {
             throw new IllegalArgumentException("--plot must name a file in an existing directory, not " + plot);
@@ -100,11 +108,13 @@ public final class Tail extends Experiment {
                     Runtime.getRuntime().availableProcessors(),
                     System.getProperty("java.version"));
             Map<String, List<TailResult>> results = new LinkedHashMap<>();
+            List<List<ServiceSpec>> together =
+                    turns > 1 ? List.of(services) : services.stream().map(List::of).toList();
             for (int i = 1; i <= launches; i++) {
-                for (ServiceSpec service : services) {
-                    out.printf(Locale.ROOT, "Launch %d of %d: %s ...%n", i, launches, service.name());
-                    results.computeIfAbsent(service.name(), name -> new ArrayList<>())
-                            .add(launch(service));
+                for (List<ServiceSpec> each : together) {
+                    String names = each.stream().map(ServiceSpec::name).collect(Collectors.joining(", "));
+                    out.printf(Locale.ROOT, "Launch %d of %d: %s ...%n", i, launches, names);
+                    launch(each, new LinkedHashMap<>(), results);
                 }
                 TailResult.table(results).forEach(out::println);
                 if (plot != null) {
@@ -114,34 +124,30 @@ public final class Tail extends Experiment {
         }
     }
 
-    private TailResult launch(ServiceSpec service) throws IOException, InterruptedException {
+    /** Starts the services that are not running yet, measures all of them in turns, and stops them. */
+    private void launch(List<ServiceSpec> services, Map<String, TailRun> running, Map<String, List<TailResult>> results)
+            throws IOException, InterruptedException {
+        if (services.isEmpty()) {
+            takeTurns(running, results);
+            return;
+        }
+        ServiceSpec service = services.get(0);
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-tail");
                 LoadChild load = LoadChild.start(service, LOAD_HEAP, TailLoad.class)) {
-            EnsembleLauncher.Running ensemble = service.ensemble().start(group);
-            long createNanos = Long.parseLong(load.send(String.join(",", ensemble.addresses()) + " " + keys));
-            if (warmupSeconds > 0) {
-                load.send(sets + " " + gets + " " + warmupSeconds);
-            }
-            double pauseBefore = longestPause(ensemble);
-            long cpuBefore = ResourceUsage.cpuMicros(ensemble.handles());
-            String[] answers = load.send(sets + " " + gets + " " + seconds).split(TailLoad.SEPARATOR, -1);
-            return new TailResult(
-                    Answer.parse(answers[0]).latencies(),
-                    Answer.parse(answers[1]).latencies(),
-                    longestPause(ensemble),
-                    (ResourceUsage.cpuMicros(ensemble.handles()) - cpuBefore) / 1e6 / seconds,
-                    createNanos / 1e9,
-                    pauseBefore,
-                    ResourceUsage.peakMegabytes(ensemble.handles().get(0).pid()));
+            running.put(service.name(), new TailRun(service.ensemble().start(group), load, keys, sets, gets));
+            launch(services.subList(1, services.size()), running, results);
         }
     }
 
-    /** The longest GC pause of any server since the last call, in milliseconds. */
-    private static double longestPause(EnsembleLauncher.Running ensemble) throws IOException {
-        double longest = 0;
-        for (GcLog log : ensemble.pauses()) {
-            longest = Math.max(longest, log.pausesMillis().getMax());
+    private void takeTurns(Map<String, TailRun> running, Map<String, List<TailResult>> results) throws IOException {
+        for (TailRun run : running.values()) {
+            run.warmUp(warmupSeconds);
         }
-        return longest;
+        for (int turn = 0; turn < turns; turn++) {
+            for (Map.Entry<String, TailRun> run : running.entrySet()) {
+                results.computeIfAbsent(run.getKey(), name -> new ArrayList<>())
+                        .add(run.getValue().measure(seconds));
+            }
+        }
     }
 }

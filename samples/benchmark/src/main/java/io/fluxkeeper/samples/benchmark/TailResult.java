@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
- * One service's results in one launch of {@link Tail}.
+ * One service's results in one measurement of {@link Tail}.
  *
  * @param sets the latencies of the sets, in nanoseconds
  * @param pauseMillis the longest GC pause of a server during the measurement

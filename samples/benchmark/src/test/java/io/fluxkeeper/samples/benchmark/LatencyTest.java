@@ -28,6 +28,7 @@ class LatencyTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             tail  | --keys 0             | --keys must be 1 to 100000000, not 0
+            tail  | --turns 0            | --turns must be 1 to 1000, not 0
             tail  | --server-heap lots   | --server-heap must be a size in -Xmx syntax, such as 512m, not 'lots'
             tail  | --plot absent/a.svg  | --plot must name a file in an existing directory, not absent/a.svg
             zones | --delay-millis 0     | --delay-millis must be 1 to 150, not 0
