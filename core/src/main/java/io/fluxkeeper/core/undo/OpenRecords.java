@@ -5,7 +5,6 @@ import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -33,10 +32,21 @@ final class OpenRecords {
     /** The last record before a seal overshoots the limit. Without room for it, the whole array would be doubled. */
     private static final int HEADROOM_BYTES = 2 << 10;
 
+    private static final Predicate<Item> IS_REMOVED = item -> item.removed;
+
     private final UndoLog.Hash hashes;
 
     /** Only ever appended to, because the store thread may still be reading an earlier prefix. */
     private BinaryWriter out = new BinaryWriter();
+
+    /** One item for each record, in the order of the row. */
+    private final List<Item> items = new ArrayList<>();
+
+    /**
+     * The same items, sorted by label and then by age. They are sorted as they arrive, because all peers seal at the same
+     * transaction, and a sort at that moment would stall the whole ensemble for milliseconds.
+     */
+    private final List<Item> sorted = new ArrayList<>();
 
     private long blobBytes;
     private long hash;
@@ -44,16 +54,22 @@ final class OpenRecords {
 
     private static final class Item {
         final String label;
-        final int from;
         final int length;
         final int blobBytes;
-        boolean sealed;
+        final long hash;
+        int from;
+        boolean removed;
 
-        Item(UndoRecords record) {
-            label = Labels.of(record.path());
-            from = record.from();
-            length = record.length();
-            blobBytes = record.blobBytes();
+        Item(String label, int from, int length, int blobBytes, long hash) {
+            this.label = label;
+            this.from = from;
+            this.length = length;
+            this.blobBytes = blobBytes;
+            this.hash = hash;
+        }
+
+        long weight() {
+            return (long) length + blobBytes;
         }
     }
 
@@ -73,24 +89,39 @@ final class OpenRecords {
     void add(Moment replaced, String path, Znode znode) {
         int from = out.size();
         UndoRecords.write(out, replaced, path, znode);
-        added(from, UndoRecords.blobBytesOf(znode));
+        added(path, from, UndoRecords.blobBytesOf(znode));
     }
 
-    private void copy(byte[] source, int from, int length, int itsBlobBytes) {
-        int at = out.size();
-        out.writeRaw(source, from, length);
-        added(at, itsBlobBytes);
-    }
-
-    private void added(int from, int itsBlobBytes) {
-        hash += hashes.of(KEY, out.array(), from, out.size() - from);
+    private void added(String path, int from, int itsBlobBytes) {
+        int length = out.size() - from;
+        Item item = new Item(Labels.of(path), from, length, itsBlobBytes, hashes.of(KEY, out.array(), from, length));
+        items.add(item);
+        sorted.add(positionAfter(item.label), item);
+        hash += item.hash;
         blobBytes += itsBlobBytes;
         dirty = true;
     }
 
+    /** The index of the first sorted item whose label is greater than this one. */
+    private int positionAfter(String label) {
+        int low = 0;
+        int high = sorted.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (sorted.get(middle).label.compareTo(label) <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
     void restore(byte[] row) {
         for (UndoRecords records = new UndoRecords(row, 0, row.length); records.next(); ) {
-            copy(row, records.from(), records.length(), records.blobBytes());
+            int from = out.size();
+            out.writeRaw(row, records.from(), records.length());
+            added(records.path(), from, records.blobBytes());
         }
         dirty = false;
     }
@@ -125,27 +156,35 @@ final class OpenRecords {
     /** Removes the matching records, and returns the newest transaction among them; null if none matches. */
     @Nullable Moment removeIf(Predicate<UndoRecords> unwanted) {
         Moment newest = null;
-        for (UndoRecords records = records(); records.next(); ) {
-            newest = unwanted.test(records) ? records.replaced() : newest;
+        int index = 0;
+        for (UndoRecords records = records(); records.next(); index++) {
+            if (unwanted.test(records)) {
+                items.get(index).removed = true;
+                newest = records.replaced();
+            }
         }
         if (newest != null) {
-            UndoRecords records = records();
-            for (byte[] old = clear(); records.next(); ) {
-                if (!unwanted.test(records)) {
-                    copy(old, records.from(), records.length(), records.blobBytes());
-                }
-            }
+            compact();
         }
         return newest;
     }
 
-    private byte[] clear() {
+    /** Replaces the row by one without the removed records. */
+    private void compact() {
         byte[] old = out.array();
         out = new BinaryWriter(out.size() + HEADROOM_BYTES);
+        items.removeIf(IS_REMOVED);
+        sorted.removeIf(IS_REMOVED);
         blobBytes = 0;
         hash = 0;
+        for (Item item : items) {
+            int from = out.size();
+            out.writeRaw(old, item.from, item.length);
+            item.from = from;
+            blobBytes += item.blobBytes;
+            hash += item.hash;
+        }
         dirty = true;
-        return old;
     }
 
     /**
@@ -160,59 +199,56 @@ final class OpenRecords {
         if (out.size() < lengthMax && weight() < weightMax) {
             return;
         }
-        List<Item> items = new ArrayList<>();
-        for (UndoRecords records = records(); records.next(); ) {
-            items.add(new Item(records));
-        }
-        List<Item> rest = new ArrayList<>(items);
-        rest.sort(Comparator.comparing(item -> item.label));
         do {
-            sealHeaviest(rest, blockWeightMin, blocks);
-            rest.removeIf(item -> item.sealed);
-        } while (lengthOf(rest) > lengthMax / 2 || weightOf(rest) > weightMax / 2);
-        byte[] old = clear();
-        items.stream().filter(item -> !item.sealed).forEach(item -> copy(old, item.from, item.length, item.blobBytes));
+            sealHeaviest(0, sorted.size(), blockWeightMin, blocks);
+            sorted.removeIf(IS_REMOVED);
+        } while (exceeds(sorted, lengthMax / 2, weightMax / 2));
+        compact();
     }
 
-    /** Seals each group of the sorted items that has a common prefix, is heavy enough, and contains no smaller such group. */
-    private void sealHeaviest(List<Item> group, long weightMin, Consumer<byte[]> blocks) {
-        String first = group.get(0).label;
-        int common = Labels.commonLength(first, group.get(group.size() - 1).label);
+    private static boolean exceeds(List<Item> items, long lengthMax, long weightMax) {
+        long length = 0;
+        long weight = 0;
+        for (Item item : items) {
+            length += item.length;
+            weight += item.weight();
+        }
+        return length > lengthMax || weight > weightMax;
+    }
+
+    /** Seals each group in this range of the sorted items that has a common prefix, is heavy enough, and contains no smaller such group. */
+    private void sealHeaviest(int start, int end, long weightMin, Consumer<byte[]> blocks) {
+        String first = sorted.get(start).label;
+        int common = Labels.commonLength(first, sorted.get(end - 1).label);
         boolean hasHeavyPart = false;
-        for (int from = 0, to = 0; common < first.length() && from < group.size(); from = to) {
-            while (to < group.size()
-                    && group.get(to).label.charAt(common)
-                            == group.get(from).label.charAt(common)) {
-                to++;
+        for (int from = start, to = start; common < first.length() && from < end; from = to) {
+            char next = sorted.get(from).label.charAt(common);
+            long weight = 0;
+            for (; to < end && sorted.get(to).label.charAt(common) == next; to++) {
+                weight += sorted.get(to).weight();
             }
-            if (weightOf(group.subList(from, to)) >= weightMin) {
-                sealHeaviest(group.subList(from, to), weightMin, blocks);
+            if (weight >= weightMin) {
+                sealHeaviest(from, to, weightMin, blocks);
                 hasHeavyPart = true;
             }
         }
         if (!hasHeavyPart) {
-            BinaryWriter row = UndoBlock.begin(first.substring(0, common), lengthOf(group));
-            for (Item item : group) {
-                row.writeRaw(out.array(), item.from, item.length);
-                item.sealed = true;
-            }
-            blocks.accept(row.size() == row.array().length ? row.array() : row.toByteArray());
+            blocks.accept(seal(first.substring(0, common), start, end));
         }
     }
 
-    private static int lengthOf(List<Item> items) {
+    /** Marks a range of the sorted items as removed, and returns the row of their block. */
+    private byte[] seal(String label, int start, int end) {
         int length = 0;
-        for (Item item : items) {
-            length += item.length;
+        for (int i = start; i < end; i++) {
+            length += sorted.get(i).length;
         }
-        return length;
-    }
-
-    private static long weightOf(List<Item> items) {
-        long weight = 0;
-        for (Item item : items) {
-            weight += (long) item.length + item.blobBytes;
+        BinaryWriter row = UndoBlock.begin(label, length);
+        for (int i = start; i < end; i++) {
+            Item item = sorted.get(i);
+            row.writeRaw(out.array(), item.from, item.length);
+            item.removed = true;
         }
-        return weight;
+        return row.size() == row.array().length ? row.array() : row.toByteArray();
     }
 }

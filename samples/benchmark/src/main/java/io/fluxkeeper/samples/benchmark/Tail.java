@@ -64,8 +64,9 @@ public final class Tail extends Experiment {
     @Option(
             names = "--turns",
             paramLabel = "N",
-            description = "Measurements in each launch. With more than one, all services stay up and take turns, so that"
-                    + " a noisy machine affects them alike.")
+            description =
+                    "Measurements in each launch. With more than one, all services stay up and take turns, so that"
+                            + " a noisy machine affects them alike.")
     private int turns = 1;
 
     @Option(names = "--plot", paramLabel = "FILE", description = "Draw the percentiles into this SVG file.")
@@ -108,8 +109,9 @@ public final class Tail extends Experiment {
                     Runtime.getRuntime().availableProcessors(),
                     System.getProperty("java.version"));
             Map<String, List<TailResult>> results = new LinkedHashMap<>();
-            List<List<ServiceSpec>> together =
-                    turns > 1 ? List.of(services) : services.stream().map(List::of).toList();
+            List<List<ServiceSpec>> together = turns > 1
+                    ? List.of(services)
+                    : services.stream().map(List::of).toList();
             for (int i = 1; i <= launches; i++) {
                 for (List<ServiceSpec> each : together) {
                     String names = each.stream().map(ServiceSpec::name).collect(Collectors.joining(", "));
