@@ -44,7 +44,8 @@ final class RestoredAcl {
         return acl.stream().anyMatch(entry -> entry.identity().scheme().equals("digest"));
     }
 
-    private static boolean isWithin(List<Acl> acl, List<Acl> other) {
+    /** Whether the other ACL grants everything that this one does. */
+    static boolean isWithin(List<Acl> acl, List<Acl> other) {
         return acl.stream().allMatch(entry -> (entry.permissions() & ~granted(other, entry.identity())) == 0);
     }
 

@@ -205,9 +205,12 @@ public final class RevertPlanner {
         List<Acl> acl = aclFor(entry, then, notes);
         boolean setsAcl = !RestoredAcl.explicit(now.acl()).equals(acl);
         if (setsAcl) {
-            // The ACL comes last, since it may take away the permissions that the other writes need.
-            operations.add(new Operation.SetAcl(
-                    entry.path(), RestoredAcl.forRequest(requireWritable(entry, acl)), Operation.ANY_VERSION));
+            // The other writes need permissions, so an ACL that only adds some comes first, and any other comes last.
+            int position = RestoredAcl.isWithin(RestoredAcl.explicit(now.acl()), acl) ? 0 : operations.size();
+            operations.add(
+                    position,
+                    new Operation.SetAcl(
+                            entry.path(), RestoredAcl.forRequest(requireWritable(entry, acl)), Operation.ANY_VERSION));
         }
         if (operations.isEmpty()) {
             return notes.isEmpty() ? null : kept(entry.path(), String.join("; ", notes));

@@ -108,6 +108,9 @@ final class HistoryCommand extends ServiceCommand {
                         .put("zxid", reach.zxid().toString())
                         .put("time", reach.timeMillis())
                         .put("limitedBy", limitedBy == null ? null : limitedBy.value()));
+        if (service.awaitNullable(service.forReads().raw().exists(path.value())) == null) {
+            environment().console().printError(path + " does not exist now; check the spelling, unless it was deleted");
+        }
         return Cli.OK;
     }
 

@@ -192,8 +192,9 @@ final class RevertCommand extends ServiceCommand {
         if (answer.code != null) {
             printConfirmCommand(
                     revert,
-                    "nothing was reverted, because the plan has changed since the preview with the code " + answer.code
-                            + "; to apply the new plan");
+                    "nothing was reverted, because " + answer.code
+                            + " is not this plan's code. Either it is mistyped, or"
+                            + " the plan has changed since the preview; to apply the current plan");
         } else if (prompt == null) {
             printConfirmCommand(revert, "nothing was reverted yet; to apply this plan");
         } else if (prompt.confirm("Revert " + path + "?")) {
@@ -221,7 +222,8 @@ final class RevertCommand extends ServiceCommand {
         }
         PointInTime before = PointInTime.of(done.before());
         print(
-                () -> "Reverted. " + PrintedCommand.introduction(environment(), "To undo this") + command(before),
+                () -> "Reverted. " + PrintedCommand.introduction(environment(), "To undo this")
+                        + undoCommand(revert, before),
                 () -> new JsonLine()
                         .put("type", "reverted")
                         .put("path", path.value())
@@ -241,7 +243,7 @@ final class RevertCommand extends ServiceCommand {
                 .printError("stopped after " + progress.applied() + " of " + revert.transactions() + " transactions"
                         + (inFlight ? "; the next one may or may not have been applied" : ""));
         printCommand("to finish the revert", command(revert.at()));
-        printCommand("to undo it", command(PointInTime.of(progress.before())));
+        printCommand("to undo it", undoCommand(revert, PointInTime.of(progress.before())));
     }
 
     private void printConfirmCommand(Revert revert, String purpose) {
@@ -250,6 +252,13 @@ final class RevertCommand extends ServiceCommand {
 
     private void printCommand(String purpose, String command) {
         environment().console().printError(PrintedCommand.introduction(environment(), purpose) + command);
+    }
+
+    /** A revert that replaces an ACL may tighten it, and only {@code --reopen} can undo that. */
+    private String undoCommand(Revert revert, PointInTime before) {
+        boolean replacesAcl =
+                revert.steps().stream().anyMatch(step -> step.acl() || step.action() == RevertStep.Action.REPLACE);
+        return replacesAcl && !reopen ? command(before, REOPEN) : command(before);
     }
 
     private String command(PointInTime point, String... more) {

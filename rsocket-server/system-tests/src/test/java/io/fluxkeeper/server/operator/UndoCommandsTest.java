@@ -330,6 +330,30 @@ class UndoCommandsTest {
     }
 
     @Test
+    void thePrintedCommandUndoesARevertThatMadeAZnodeReadOnly() {
+        put("/frozen", "old");
+        ok("setacl", "/frozen", "world:anyone:ra");
+        String then = put("/before-thaw", "");
+        ok("setacl", "/frozen", "world:anyone:cdrwa");
+        put("/frozen", "new");
+
+        Run undone = paste(
+                "undo this", ok("revert", "/frozen", "--to", then, "--yes").out(), " --yes");
+
+        assertThat(undone.code()).as(undone.err()).isZero();
+        assertThat(ok("get", "/frozen").lines()).containsExactly("new");
+        assertThat(ok("getacl", "/frozen").out()).contains("cdrwa");
+    }
+
+    @Test
+    void theReachOfAMissingPathComesWithAWarning() {
+        put("/reached", "");
+
+        assertThat(ok("history", "--reach", "/raeched").err()).contains("/raeched does not exist now");
+        assertThat(ok("history", "--reach", "/reached").err()).isEmpty();
+    }
+
+    @Test
     void aPurgeErasesOnePastAndGetStillFindsTheOthers() {
         put("/kept", "old");
         String then = put("/leak/key", "hunter2");
