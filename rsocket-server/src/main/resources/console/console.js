@@ -121,6 +121,9 @@ function onChange(event) {
   if (["BEGIN", "RESET", "EXACT"].includes(event.type)) {
     tree.reload();
     znode.scheduleReload();
+    if (view === "past") {
+      past.retry();
+    }
   } else if (event.path && event.type !== "PRESENT") {
     changes.record(event);
     tree.changed(event.path, event.type);

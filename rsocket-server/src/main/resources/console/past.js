@@ -3,7 +3,7 @@
 import * as pastznodes from "./pastznodes.js";
 import { change, get } from "./peer.js";
 import * as revert from "./revert.js";
-import { linkTo, openPast } from "./route.js";
+import { absolute, linkTo, openPast } from "./route.js";
 import { $, confirmDialog, createElement, escapeInvisible, reporting } from "./text.js";
 import * as undo from "./undo.js";
 import { describePoint, time } from "./units.js";
@@ -14,7 +14,7 @@ let clockAhead = 0; // how far the peer's clock is ahead of the browser's, in mi
 
 const quickChoices = () => [...document.querySelectorAll("#past [data-ago]")];
 const timeAgo = choice => Date.now() + clockAhead - Number(choice.dataset.ago);
-const typedPath = () => $("past-path").value.replace(/(.)\/$/, "$1") || "/";
+const typedPath = () => absolute($("past-path").value);
 const choose = at => openPast(typedPath(), at);
 
 export function start() {
@@ -56,6 +56,13 @@ export async function show(path, at) {
   }
   if (shown === wanted) {
     showReach();
+  }
+}
+
+/** Loads the view again if it shows an error, which may come from a lost connection. */
+export function retry() {
+  if ($("past-error").textContent || !$("past-point").hidden && $("plan-error").textContent) {
+    show();
   }
 }
 

@@ -1,5 +1,6 @@
 // The HTTP client for the peer that served this page. The token is not stored in a cookie, so other pages cannot use it.
 
+export const UNREACHABLE = 0;
 export const UNAUTHORIZED = 401;
 export const NOT_FOUND = 404;
 export const CONFLICT = 409;
@@ -34,7 +35,7 @@ async function send(method, page, parameters, body, signal = AbortSignal.timeout
   try {
     response = await fetch(`${page}?${query}`, { method, body, signal, headers: { Authorization: "Bearer " + token } });
   } catch (error) {
-    throw new HttpError(0, "The peer cannot be reached.");
+    throw new HttpError(UNREACHABLE, "The peer cannot be reached.");
   }
   if (!response.ok) {
     const details = await response.json().catch(() => ({}));

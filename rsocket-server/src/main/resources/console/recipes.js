@@ -1,7 +1,7 @@
 // The Recipes view. It lists the locks, elections, groups, services, queues, runs and partitions in a subtree.
 
 import { get } from "./peer.js";
-import { current, linkTo, locationOf } from "./route.js";
+import { absolute, current, linkTo, locationOf } from "./route.js";
 import { fillTable, row } from "./table.js";
 import { $, createElement, escapeInvisible, update } from "./text.js";
 import { counted, duration, number } from "./units.js";
@@ -19,7 +19,7 @@ export function start() {
   $("subtree-form").addEventListener("submit", event => {
     event.preventDefault();
     pausedUntil = 0;
-    const wanted = locationOf("/" + $("subtree").value.replace(/^\/|\/$/g, ""), "recipes");
+    const wanted = locationOf(absolute($("subtree").value), "recipes");
     if (location.hash === wanted) {
       dispatchEvent(new Event("hashchange"));
     } else {

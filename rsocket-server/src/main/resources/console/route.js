@@ -6,6 +6,9 @@ import { createElement } from "./text.js";
 export const parentOf = path => path.slice(0, Math.max(1, path.lastIndexOf("/")));
 export const childOf = (parent, name) => (parent === "/" ? "" : parent) + "/" + name;
 
+/** Turns a typed path into an absolute one without a trailing slash. */
+export const absolute = typed => "/" + typed.replace(/^\/|\/$/g, "");
+
 export const locationOf = (path, view = "znodes") => "#/" + view + path.split("/").map(encodeURIComponent).join("/");
 export const linkTo = (path, text = path) => createElement("a", text, { href: locationOf(path), class: "path" });
 

@@ -1,6 +1,6 @@
 // The bar that offers to undo the last delete or revert, and the requests that plan and apply a revert.
 
-import { change, get } from "./peer.js";
+import { change, get, UNREACHABLE } from "./peer.js";
 import { openPast } from "./route.js";
 import { $, escapeInvisible, reporting } from "./text.js";
 
@@ -32,17 +32,23 @@ export async function apply({ path, at, code }, reopen, message) {
   } catch (error) {
     if (error.details?.before) {
       offer(`The revert of ${path} stopped before it was complete.`, path, error.details.before, error.details.zxid);
+    } else if (error.status === UNREACHABLE) {
+      offer(`The peer did not answer, so the revert of ${path} may or may not have been applied. A new preview shows what is left.`);
     }
     throw error;
   }
 }
 
-/** Shows the bar. `before` is the point before the change, and `last` is the change's last zxid, or null if that is unknown. */
+/**
+ * Shows the bar. `before` is the point before the change, and `last` is the change's last zxid, or null if that is unknown.
+ * Without a path, the bar has only the message.
+ */
 export function offer(message, path, before, last) {
   offered = { path, before, last };
   $("done-text").textContent = escapeInvisible(message);
   $("undo-error").textContent = "";
   $("done").hidden = false;
+  $("undo-change").hidden = path === undefined;
   $("undo-change").focus();
 }
 
@@ -66,7 +72,7 @@ async function undo() {
       await apply(plan, 0, `Undone: ${path} is as it was before.`);
       dispatchEvent(new Event("hashchange")); // reloads the view
     } else {
-      $("undo-error").textContent = "This cannot be undone in one step. Check the preview below.";
+      $("undo-error").textContent = "This cannot be undone in one step. Check the preview in the Undo view.";
       openPast(path, before);
     }
   } finally {

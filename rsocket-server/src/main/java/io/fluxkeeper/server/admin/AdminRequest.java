@@ -5,7 +5,10 @@ import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The path, query parameters and relevant headers of a request. */
 public final class AdminRequest {
+    /** How far the caller's clock may be ahead of this peer's. */
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(3);
+
     private final String path;
     private final Map<String, List<String>> parameters;
     private final @Nullable String accept;
@@ -93,14 +99,20 @@ public final class AdminRequest {
         return znode(name);
     }
 
-    /** Parses a required parameter as {@code EPOCH:COUNTER}, or as an ISO 8601 time with an offset. */
+    /** Parses a required parameter as {@code EPOCH:COUNTER}, or as a past ISO 8601 time with an offset. */
     PointInTime pointInTime(String name) {
         String text = required(name);
         try {
-            return text.matches("[0-9]+:[0-9]+")
-                    ? PointInTime.of(Zxid.parse(text))
-                    : PointInTime.ofEpochMillis(
-                            OffsetDateTime.parse(text).toInstant().toEpochMilli());
+            if (text.matches("[0-9]+:[0-9]+")) {
+                return PointInTime.of(Zxid.parse(text));
+            }
+            Instant time = OffsetDateTime.parse(text).toInstant();
+            Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+            if (time.isAfter(now.plus(CLOCK_SKEW))) {
+                throw new AdminEndpoint.AdminRequestException(
+                        text + " is in the future; " + name + " must be a time up to " + now);
+            }
+            return PointInTime.ofEpochMillis(time.toEpochMilli());
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrong) {
             throw new AdminEndpoint.AdminRequestException(
                     name + " must be a zxid like 4:17 or a time like 2026-05-04T09:30:00Z, not \"" + text + "\"");

@@ -195,6 +195,16 @@ class UndoRoutesTest {
     }
 
     @Test
+    void aTimeInTheFutureIsRefused() throws IOException {
+        for (String page : List.of("/past", "/revert")) {
+            assertThat(expect(400, "GET", page + "?path=/&at=2999-01-01T00:00:00Z")
+                            .get("error")
+                            .asText())
+                    .contains("is in the future");
+        }
+    }
+
+    @Test
     void aPlanThatIsTooLargePointsToTheCommandLine() throws IOException {
         Zxid good = Zxid.ZERO;
         for (int i = 0; i < 18; i++) {

@@ -26,6 +26,7 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.server.EmbeddedEnsemble;
+import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -1065,6 +1066,54 @@ class ConsoleIT {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE - 2)
+    void undoViewSaysThatARevertWasNotAnsweredAndRecoversWithThePeer() throws Exception {
+        String admin = "127.0.0.1:" + TestPorts.take(1).get(0); // the page must find the peer again after its restart
+        EmbeddedEnsemble single = EmbeddedEnsemble.start(1, peer -> peer.set(ConfigKey.ADMIN, admin))
+                .block(SOON);
+        try {
+            single.ready().block(SOON);
+            PeerId peer = single.peers().iterator().next();
+            FluxkeeperClient writer = FluxkeeperClient.builder()
+                    .addresses(single.addresses().get(0).toString())
+                    .connect()
+                    .block(SOON);
+            String good = writer.at("/outage").put("good").block(SOON).mzxid().toString();
+            writer.at("/outage").put("bad").block(SOON);
+            writer.close().block(SOON);
+            signInAsOperator(single, peer);
+            browser.awaitText("#link", "live");
+            view("past");
+            browser.type("#past-path", "outage/" + ENTER);
+            browser.awaitText("#past-reach", "The past of /outage reaches back to");
+            browser.type("#past-zxid", good + ENTER);
+            browser.awaitText("#plan", "update 1 znode");
+            browser.click("#revert");
+
+            single.kill(peer).block(SOON);
+            confirm("Revert /outage");
+            browser.awaitText("#done-text", "may or may not have been applied");
+            browser.awaitText("#past-error", "cannot be reached");
+            single.restart(peer).block(SOON);
+
+            browser.awaitText("#plan", "update 1 znode");
+        } finally {
+            single.close().block(SOON);
+            signInAtFollower();
+        }
+    }
+
+    private static void signInAsOperator(EmbeddedEnsemble other, PeerId peer) throws IOException, InterruptedException {
+        browser.open(URI.create(
+                "http://" + other.peer(peer).orElseThrow().adminAddress().orElseThrow() + "/console"));
+        browser.type(
+                "#token",
+                Files.readString(other.dataDirectory(peer).resolve("operator.token"))
+                        .strip());
+        browser.press(ENTER);
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE - 1)
     void peersThatRequireAuthenticationAreNotReportedAsDown() throws Exception {
         EmbeddedEnsemble closed = EmbeddedEnsemble.start(
@@ -1072,14 +1121,7 @@ class ConsoleIT {
                 .block(SOON);
         try {
             closed.ready().block(SOON);
-            PeerId peer = closed.peers().iterator().next();
-            browser.open(URI.create(
-                    "http://" + closed.peer(peer).orElseThrow().adminAddress().orElseThrow() + "/console"));
-            browser.type(
-                    "#token",
-                    Files.readString(closed.dataDirectory(peer).resolve("operator.token"))
-                            .strip());
-            browser.press(ENTER);
+            signInAsOperator(closed, closed.peers().iterator().next());
 
             browser.awaitText("#verdict", "3 of 3 peers serving");
         } finally {
