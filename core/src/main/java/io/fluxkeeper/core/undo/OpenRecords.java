@@ -32,8 +32,6 @@ final class OpenRecords {
     /** The last record before a seal overshoots the limit. Without room for it, the whole array would be doubled. */
     private static final int HEADROOM_BYTES = 2 << 10;
 
-    private static final Predicate<Item> IS_REMOVED = item -> item.removed;
-
     private final UndoLog.Hash hashes;
 
     /** Only ever appended to, because the store thread may still be reading an earlier prefix. */
@@ -164,17 +162,17 @@ final class OpenRecords {
             }
         }
         if (newest != null) {
+            sorted.removeIf(item -> item.removed);
             compact();
         }
         return newest;
     }
 
-    /** Replaces the row by one without the removed records. */
+    /** Replaces the row by one without the removed records, which must have left the sorted items. */
     private void compact() {
         byte[] old = out.array();
         out = new BinaryWriter(out.size() + HEADROOM_BYTES);
-        items.removeIf(IS_REMOVED);
-        sorted.removeIf(IS_REMOVED);
+        items.removeIf(item -> item.removed);
         blobBytes = 0;
         hash = 0;
         for (Item item : items) {
@@ -201,7 +199,7 @@ final class OpenRecords {
         }
         do {
             sealHeaviest(0, sorted.size(), blockWeightMin, blocks);
-            sorted.removeIf(IS_REMOVED);
+            sorted.removeIf(item -> item.removed);
         } while (exceeds(sorted, lengthMax / 2, weightMax / 2));
         compact();
     }
