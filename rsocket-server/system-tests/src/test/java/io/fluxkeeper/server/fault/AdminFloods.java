@@ -5,6 +5,7 @@ import static io.fluxkeeper.server.fault.FloodedPeer.TARGET;
 import static io.fluxkeeper.server.fault.FloodedPeer.WIDE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,8 +14,8 @@ final class AdminFloods {
     /** The longest path that fits in a request line. */
     private static final String LONG_PATH = "/" + "p".repeat(3_900);
 
-    /** A time after the last transaction, which stays readable after a purge. */
-    private static final String PRESENT = "2999-01-01T00:00:00Z";
+    /** Stands for the time at which a request is built, which is readable even after an earlier row's purge. */
+    private static final String PRESENT = "{now}";
 
     private AdminFloods() {}
 
@@ -71,8 +72,12 @@ final class AdminFloods {
 
     private static Flood row(String page, boolean accepted, String request) {
         String variant = request.substring(0, Math.min(40, request.length())).strip();
-        return Flood.of(Flood.Port.ADMIN, page, variant, accepted, s -> (request + "\n").getBytes(UTF_8))
+        return Flood.of(Flood.Port.ADMIN, page, variant, accepted, s -> requestLine(request))
                 .times(500);
+    }
+
+    private static byte[] requestLine(String request) {
+        return (request.replace(PRESENT, Instant.now().toString()) + "\n").getBytes(UTF_8);
     }
 
     private static Flood upload(String variant, boolean accepted, String request) {
