@@ -5,6 +5,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks a client's watches and paces the requests that open them. Sending a burst of watches at once would block the
@@ -17,8 +19,11 @@ public final class WatchRegistry {
     /** The maximum number of watches that await their first response, counted separately for each {@link Window}. */
     private static final int OPENING_MAX = 1_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(WatchRegistry.class);
+
     private final WatchHost host;
     private final Runnable sendWaitingCalls;
+    private final RetryWarnings retryWarnings = new RetryWarnings(LOG::warn);
 
     /** Insertion-ordered, so that watches resume in the order they were created. */
     private final Set<WatchSubscription> watches = new LinkedHashSet<>();
@@ -97,6 +102,10 @@ public final class WatchRegistry {
         }
         starting.remove(watch);
         resuming.remove(watch);
+    }
+
+    void reportRetry(StreamSpec spec, String reason) {
+        retryWarnings.report(spec.route().name(), reason, host.loop().nanos());
     }
 
     private void sendQueued() {

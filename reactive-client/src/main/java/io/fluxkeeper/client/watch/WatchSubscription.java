@@ -87,7 +87,7 @@ public final class WatchSubscription implements Subscription {
 
     /**
      * The time of the first retryable rejection since this watch last received an item; null if there was none. Only
-     * that first rejection is logged.
+     * that first rejection is reported.
      */
     private @Nullable Long waitsSinceNanos;
 
@@ -149,7 +149,7 @@ public final class WatchSubscription implements Subscription {
         } catch (BadRequestException tooLong) {
             end(tooLong);
         } catch (OutOfMemoryError outOfMemory) {
-            LOG.warn("{} failed and will be retried: {}", spec.route().name(), outOfMemory.getMessage());
+            host.watches().reportRetry(spec, String.valueOf(outOfMemory.getMessage()));
             retryLater();
         }
     }
@@ -391,11 +391,7 @@ public final class WatchSubscription implements Subscription {
                 || refused.code() == ErrorCode.LIMIT_REACHED && acceptedBefore && withinRetryTimeout()) {
             if (waitsSinceNanos == null) {
                 waitsSinceNanos = host.loop().nanos();
-                LOG.warn(
-                        "{} failed and will be retried: {}: {}",
-                        spec.route().name(),
-                        refused.code(),
-                        refused.message());
+                host.watches().reportRetry(spec, refused.code() + ": " + refused.message());
             }
             retryLater();
         } else {
