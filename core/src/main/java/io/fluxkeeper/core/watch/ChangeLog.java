@@ -508,6 +508,20 @@ public final class ChangeLog {
         return blocks.headMap(zxid, true).descendingMap().values();
     }
 
+    /** Returns the last transaction before the newest blocks that together fill {@code 1 / divisor} of either limit. */
+    Zxid lastBeforeNewestPart(int divisor) {
+        long partCount = 0;
+        long partBytes = 0;
+        for (ChangeBlock block : blocks.descendingMap().values()) {
+            partCount += block.count();
+            partBytes += block.weight();
+            if (partCount >= countMax / divisor || partBytes >= bytesMax / divisor) {
+                return block.previous();
+            }
+        }
+        return oldest();
+    }
+
     /** Returns all blocks, oldest first. */
     public Collection<ChangeBlock> blocks() {
         return Collections.unmodifiableCollection(blocks.values());

@@ -43,12 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Watches {
     /**
-     * The maximum number of bookmarks (items that only report a stream's position) sent to one connection per bookmark
-     * interval.
-     */
-    private static final int BOOKMARKS_MAX = 1_000;
-
-    /**
      * An observation remembers the path of the last znode that it sent. This many bytes of that path are free; the rest
      * is charged to the watch memory budget.
      */
@@ -56,6 +50,7 @@ public final class Watches {
 
     private final Bounds bounds;
     private final SendBudget sendBudget;
+    private final BookmarkSchedule bookmarks;
     private final WatchOutput output;
     private final SubscriptionIndex interest = new SubscriptionIndex();
     private final ChangePages pages;
@@ -113,6 +108,7 @@ public final class Watches {
     public Watches(Bounds bounds, ChangeLog log, ZnodeTree tree, Zxid applied, WatchOutput output) {
         this.bounds = bounds;
         this.sendBudget = new SendBudget(bounds.unsentBytesMax(), bounds.unsentStallTicks());
+        this.bookmarks = new BookmarkSchedule(bounds.bookmarkTicks());
         this.log = log;
         this.tree = tree;
         this.applied = applied;
@@ -389,10 +385,11 @@ public final class Watches {
                     account.connection,
                     "The client is not reading its watch events. The unsent events use memory that other clients need");
         }
+        bookmarks.tick(tick, connections.size(), log);
         List<Subscription> stalled = new ArrayList<>();
         for (Subscription subscription : buckets.get((int) (tick % bounds.bookmarkTicks()))) {
             if (subscription.live) {
-                if (isBookmarkDue(subscription, tick)) {
+                if (bookmarks.isDue(subscription, tick)) {
                     bookmark(subscription);
                 }
             } else if (!subscription.mayRead() && ++subscription.timesFoundStalled > timesStalledMax()) {
@@ -472,15 +469,6 @@ public final class Watches {
         if (awaited != null && waiting != null && waiting.remove(subscription) && waiting.isEmpty()) {
             aheadOfState.remove(awaited);
         }
-    }
-
-    /**
-     * Whether the subscription gets a bookmark in this interval. On a connection with many watches, each watch gets
-     * bookmarks less often. That is safe, because a bookmark only shortens the catch-up when a stream resumes.
-     */
-    private boolean isBookmarkDue(Subscription subscription, long tick) {
-        int rounds = 1 + subscription.connection.subscriptions.size() / BOOKMARKS_MAX;
-        return (tick + subscription.id) / bounds.bookmarkTicks() % rounds == 0;
     }
 
     private void bookmark(Subscription subscription) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -15,10 +16,13 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of each kind of watch. */
 class WatchesTest {
+    private static final int CROWD = 40_000;
+
     private final WatchFixture scene = new WatchFixture();
 
     @Test
@@ -394,6 +398,55 @@ class WatchesTest {
         for (long id = 0; id < watches; id++) {
             assertThat(crowded.items(id)).endsWith(new WatchItem.Bookmark(crowded.last()));
         }
+    }
+
+    @Test
+    void bookmarksAreBoundedPerPeerAndReachEveryWatchInTurn() {
+        WatchFixture crowded = crowdOfConnections(10_000);
+        crowded.happens("/b");
+        crowded.emits = 0;
+        crowded.ticks(WatchFixture.BOOKMARK_TICKS);
+        assertThat(crowded.emits).isBetween(1, 5_000);
+        crowded.ticks(WatchFixture.BOOKMARK_TICKS * (CROWD / 5_000 - 1));
+        for (long id = 0; id < CROWD; id++) {
+            assertThat(crowded.items(id)).endsWith(new WatchItem.Bookmark(crowded.last()));
+        }
+    }
+
+    @Test
+    void thePeersBoundLetsNoIdleWatchFallOutOfTheChangeLog() {
+        int logged = 160;
+        WatchFixture crowded = crowdOfConnections(logged);
+        for (int interval = 0; interval < 8; interval++) {
+            for (int i = 0; i < logged / 3; i++) {
+                crowded.happens("/b");
+            }
+            crowded.ticks(WatchFixture.BOOKMARK_TICKS);
+            assertThat(LongStream.range(0, CROWD).mapToObj(crowded::items))
+                    .noneMatch(items -> crowded.log
+                            .oldest()
+                            .isAfter(items.get(items.size() - 1).zxid()));
+        }
+    }
+
+    /** 100 connections with 400 idle watches each. */
+    private static WatchFixture crowdOfConnections(int changesMax) {
+        Watches.Bounds roomy = new Watches.Bounds(
+                2 * CROWD,
+                WatchFixture.BOOKMARK_TICKS,
+                0,
+                new WatchBudget(1 << 30),
+                1 << 30,
+                WatchFixture.UNSENT_STALL_TICKS);
+        WatchFixture crowded = new WatchFixture(roomy, changesMax, 1 << 24);
+        for (long id = 0; id < CROWD; id++) {
+            long connection = id / 400;
+            crowded.watches.subscribe(
+                    connection, id, watchOf(ZnodePath.of("/a"), WatchScope.ZNODE), List.of(Identity.ANYONE), false);
+            crowded.demand(id, 100);
+        }
+        crowded.ticks(WatchFixture.BOOKMARK_TICKS);
+        return crowded;
     }
 
     private static ClientRequest.Watch subtree(String path, int depth) {
