@@ -8,6 +8,7 @@ import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.zab.ZabFollowerSession;
 import io.fluxkeeper.core.consensus.zab.ZabMessage;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,9 @@ public final class EpochQuorums implements Checker {
 
     /** The configuration that each peer has reported since it started; a leader may know no more than this. */
     private final TreeMap<PeerId, JointConfig> told = new TreeMap<>();
+
+    /** The sessions in which a candidate copies another's log. Their epoch is the donor's, which need not lead it. */
+    private final Set<ZabFollowerSession> copies = new HashSet<>();
 
     private final Said promised = new Said("promised");
     private final Said acknowledged = new Said("acknowledged NEWLEADER of");
@@ -71,12 +75,20 @@ public final class EpochQuorums implements Checker {
             said(promised, ack.session().epoch(), from);
         } else if (message instanceof ZabMessage.AckNewLeader ack) {
             said(acknowledged, ack.session().epoch(), from);
+        } else if (message instanceof ZabMessage.LogRequest request) {
+            copies.add(request.session());
         } else if (message instanceof ZabMessage.Diff diff) {
-            requireQuorum(promised, diff.session().epoch(), from);
+            synchronizes(from, diff.session());
         } else if (message instanceof ZabMessage.Trunc trunc) {
-            requireQuorum(promised, trunc.session().epoch(), from);
+            synchronizes(from, trunc.session());
         } else if (message instanceof ZabMessage.Snap snap) {
-            requireQuorum(promised, snap.session().epoch(), from);
+            synchronizes(from, snap.session());
+        }
+    }
+
+    private void synchronizes(PeerId sender, ZabFollowerSession session) {
+        if (!copies.contains(session)) {
+            requireQuorum(promised, session.epoch(), sender);
         }
     }
 
