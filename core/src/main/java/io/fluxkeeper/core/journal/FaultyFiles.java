@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -84,18 +85,12 @@ public final class FaultyFiles implements FileSystemPort {
 
     /** Flips a bit in both the visible and the durable contents. */
     public void flipBit(String name, long position, int bit) {
-        Content content = existing(name);
-        content.seen[(int) position] ^= (byte) (1 << bit);
-        if (position < content.syncedSize) {
-            content.synced[(int) position] ^= (byte) (1 << bit);
-        }
+        existing(name).damage((int) position, (int) position + 1, old -> old ^ (1 << bit));
     }
 
     /** Zeroes a range in both the visible and the durable contents. */
     public void zero(String name, int from, int to) {
-        Content content = existing(name);
-        Arrays.fill(content.seen, from, Math.min(to, content.size), (byte) 0);
-        Arrays.fill(content.synced, Math.min(from, content.syncedSize), Math.min(to, content.syncedSize), (byte) 0);
+        existing(name).damage(from, to, old -> 0);
     }
 
     /** Whether there are no files. */
@@ -228,6 +223,28 @@ public final class FaultyFiles implements FileSystemPort {
             seen = applied(seen, size, change);
             size = sizeAfter(size, change);
             unsynced.add(change);
+        }
+
+        /** Damages the unsynced writes too. A later sync would otherwise heal the durable contents unnoticed. */
+        void damage(int from, int to, IntUnaryOperator how) {
+            damage(seen, from, Math.min(to, size), how);
+            damage(synced, from, Math.min(to, syncedSize), how);
+            unsynced.replaceAll(change -> {
+                byte[] written = change.bytes();
+                if (written == null) {
+                    return change;
+                }
+                byte[] damaged = written.clone();
+                int start = change.position();
+                damage(damaged, Math.max(0, from - start), Math.min(to - start, damaged.length), how);
+                return new Change(start, damaged);
+            });
+        }
+
+        private static void damage(byte[] bytes, int from, int to, IntUnaryOperator how) {
+            for (int i = from; i < to; i++) {
+                bytes[i] = (byte) how.applyAsInt(bytes[i]);
+            }
         }
 
         void sync() {
