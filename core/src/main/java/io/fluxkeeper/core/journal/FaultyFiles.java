@@ -85,7 +85,9 @@ public final class FaultyFiles implements FileSystemPort {
 
     /** Flips a bit in both the visible and the durable contents. */
     public void flipBit(String name, long position, int bit) {
-        existing(name).damage((int) position, (int) position + 1, old -> old ^ (1 << bit));
+        Content content = existing(name);
+        int at = (int) Objects.checkIndex(position, content.size);
+        content.damage(at, at + 1, old -> old ^ (1 << bit));
     }
 
     /** Zeroes a range in both the visible and the durable contents. */

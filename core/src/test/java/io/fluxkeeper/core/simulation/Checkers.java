@@ -86,8 +86,8 @@ final class Checkers implements Checker {
     }
 
     @Override
-    public void sent(PeerId from, PeerMessage message) {
-        tell(checker -> checker.sent(from, message));
+    public void sent(PeerId from, PeerId to, PeerMessage message) {
+        tell(checker -> checker.sent(from, to, message));
     }
 
     @Override

@@ -25,7 +25,7 @@ final class SimulatedPorts implements PeerPort, StoragePort, ReplicaListener {
 
     @Override
     public void send(ReplicaEffect.SendFrame frame) {
-        frame.messages().forEach(message -> simulation.checkers().sent(peer.id, message));
+        frame.messages().forEach(message -> simulation.checkers().sent(peer.id, frame.to(), message));
         simulation.network().send(peer.id, frame.to(), frame.link(), frame.lane(), frame.messages());
     }
 

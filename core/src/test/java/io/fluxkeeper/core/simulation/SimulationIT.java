@@ -168,6 +168,8 @@ class SimulationIT {
         "zab, 3000060",
         "zab, 3000239",
         "zab, 6004672",
+        "zab, 8000176",
+        "zab, 17000921",
         "multi-paxos, 1136",
         "multi-paxos, 1304",
         "multi-paxos, 1471",

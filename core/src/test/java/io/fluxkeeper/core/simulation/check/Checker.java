@@ -43,7 +43,7 @@ public interface Checker {
     default void accepted(PeerId peer, DurableRecord.Accepted vote) {}
 
     /** A peer sends a message. */
-    default void sent(PeerId from, PeerMessage message) {}
+    default void sent(PeerId from, PeerId to, PeerMessage message) {}
 
     /** A peer has finished a batch. */
     default void drained(PeerId peer, ReplicaView view, ReplicaConfig.Bounds bounds) {}

@@ -26,7 +26,7 @@ public final class DurableBeforeMessage implements Checker {
     }
 
     @Override
-    public void sent(PeerId from, PeerMessage message) {
+    public void sent(PeerId from, PeerId to, PeerMessage message) {
         Disk disk = disks.get(from);
         boolean kept = message instanceof PaxosMessage paxos ? isKept(from, disk, paxos) : isKept(disk, message);
         if (!kept) {

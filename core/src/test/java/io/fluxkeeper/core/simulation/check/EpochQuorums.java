@@ -28,8 +28,10 @@ public final class EpochQuorums implements Checker {
     /** The configuration that each peer has reported since it started; a leader may know no more than this. */
     private final TreeMap<PeerId, JointConfig> told = new TreeMap<>();
 
-    /** The sessions in which a candidate copies another's log. Their epoch is the donor's, which need not lead it. */
-    private final Set<ZabFollowerSession> copies = new HashSet<>();
+    /** A session in which a candidate copies another's log. Its epoch is the donor's, which need not lead it. */
+    private record Copy(PeerId donor, PeerId receiver, ZabFollowerSession session) {}
+
+    private final Set<Copy> copies = new HashSet<>();
 
     private final Said promised = new Said("promised");
     private final Said acknowledged = new Said("acknowledged NEWLEADER of");
@@ -68,7 +70,7 @@ public final class EpochQuorums implements Checker {
     }
 
     @Override
-    public void sent(PeerId from, PeerMessage message) {
+    public void sent(PeerId from, PeerId to, PeerMessage message) {
         if (message instanceof MembershipState greeting && greeting.members() != null) {
             told.put(from, greeting.members());
         } else if (message instanceof ZabMessage.AckEpoch ack && ack.counts()) {
@@ -76,18 +78,20 @@ public final class EpochQuorums implements Checker {
         } else if (message instanceof ZabMessage.AckNewLeader ack) {
             said(acknowledged, ack.session().epoch(), from);
         } else if (message instanceof ZabMessage.LogRequest request) {
-            copies.add(request.session());
+            copies.add(new Copy(to, from, request.session()));
+        } else if (message instanceof ZabMessage.LeaderInfo info) {
+            copies.remove(new Copy(from, to, info.session())); // from now on, these numbers belong to a leader
         } else if (message instanceof ZabMessage.Diff diff) {
-            synchronizes(from, diff.session());
+            synchronizes(from, to, diff.session());
         } else if (message instanceof ZabMessage.Trunc trunc) {
-            synchronizes(from, trunc.session());
+            synchronizes(from, to, trunc.session());
         } else if (message instanceof ZabMessage.Snap snap) {
-            synchronizes(from, snap.session());
+            synchronizes(from, to, snap.session());
         }
     }
 
-    private void synchronizes(PeerId sender, ZabFollowerSession session) {
-        if (!copies.contains(session)) {
+    private void synchronizes(PeerId sender, PeerId receiver, ZabFollowerSession session) {
+        if (!copies.contains(new Copy(sender, receiver, session))) {
             requireQuorum(promised, session.epoch(), sender);
         }
     }

@@ -30,7 +30,7 @@ public final class OnePromise implements Checker {
     }
 
     @Override
-    public void sent(PeerId from, PeerMessage message) {
+    public void sent(PeerId from, PeerId to, PeerMessage message) {
         if (message instanceof ZabMessage.AckEpoch ack && ack.counts()) {
             long epoch = ack.session().epoch();
             Long before = promised.put(from, epoch);
