@@ -4,17 +4,23 @@ import static io.fluxkeeper.client.ClientFixture.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest.EnsembleStatus;
 import io.fluxkeeper.core.protocol.ClientRequest.OpenSession;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests what a client does when it cannot time the peer that it is connected to. */
+/** Tests when the timing of the connected peer leads to a survey of the others. */
 class PeerDistancesIT {
     private static final Duration FIRST_TIMING = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofSeconds(30);
+
+    /** Long enough that no heartbeat is due during a pause. */
+    private static final int SESSION_MILLIS = 120_000;
 
     private final ClientFixture scene = new ClientFixture(2);
     private final TestServer other = scene.servers.get(1);
@@ -26,9 +32,38 @@ class PeerDistancesIT {
 
     private TestServer.Received<EnsembleStatus> startTiming() {
         scene.server.scriptStatusRequests();
-        scene.connect();
+        CompletableFuture<FluxkeeperClient> connecting =
+                scene.builder().connect().toFuture();
+        scene.server
+                .expect(OpenSession.class)
+                .reply(new ServerReply.SessionOpened(
+                        ClientFixture.zxid(1), ClientFixture.SESSION, ClientFixture.PASSWORD, SESSION_MILLIS, 0, 10));
+        ClientFixture.get(connecting);
         scene.timer.fire(FIRST_TIMING);
         return scene.server.expect(EnsembleStatus.class);
+    }
+
+    /** Answers the seven requests of one timing, each after its delay. */
+    private void answerAfter(TestServer.Received<EnsembleStatus> first, long... millis) {
+        for (int i = 0; i < millis.length; i++) {
+            TestServer.Received<EnsembleStatus> request = i == 0 ? first : scene.server.expect(EnsembleStatus.class);
+            scene.timer.advance(Duration.ofMillis(millis[i]));
+            request.reply(ClientFixture.status(1, Zxid.ZERO));
+        }
+    }
+
+    @Test
+    void busyPeerIsTimedAgainAndOnlySteadyDelaysCauseASurvey() {
+        answerAfter(startTiming(), 9, 3, 40, 12, 5, 25, 7);
+
+        await().until(() -> scene.timer.delays().contains(PAUSE));
+        scene.timer.fire(PAUSE);
+        TestServer.Received<EnsembleStatus> again = scene.server.expect(EnsembleStatus.class);
+        assertThat(other.connectionCount()).isZero();
+
+        answerAfter(again, 9, 3, 3, 3, 3, 4, 3);
+
+        other.expect(EnsembleStatus.class);
     }
 
     @Test

@@ -23,7 +23,7 @@ final class PeerDistances {
     /** The delay before the first survey, which spares short-lived programs, and before a survey that confirms one. */
     static final Duration PAUSE_SHORT = Duration.ofSeconds(1);
 
-    /** A survey without a final result is repeated after this time, which doubles up to {@link #PAUSE_MAX}. */
+    /** A timing or survey without a final result is repeated after this time, which doubles up to {@link #PAUSE_MAX}. */
     static final Duration PAUSE_LONG = Duration.ofSeconds(30);
 
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
@@ -61,7 +61,7 @@ final class PeerDistances {
         stop();
         link = attached;
         if (!known) {
-            work = loop.after(PAUSE_SHORT, () -> RoundTrips.measure(loop, attached, own -> timed(attached, own)));
+            timeAfter(PAUSE_SHORT, attached);
         }
     }
 
@@ -72,18 +72,29 @@ final class PeerDistances {
         work.dispose();
     }
 
+    private void timeAfter(Duration delay, Link from) {
+        work = loop.after(delay, () -> RoundTrips.measure(loop, from, own -> timed(from, own)));
+    }
+
+    private void startOverLater(Link from) {
+        timeAfter(pause, from);
+        Duration longer = pause.multipliedBy(2);
+        pause = longer.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : longer;
+    }
+
     /**
-     * Spares the other peers a connection if none of them can be clearly nearer. A timing usually fails because the
-     * connection is ending, so the survey then waits, and {@link #stop} cancels it before it competes with the failover.
+     * A survey costs every peer a connection, so it needs evidence of distance. A timing that fails or varies points to a
+     * failover or to load instead. If all clients of a busy peer then surveyed and moved, they would keep the ensemble
+     * overloaded.
      */
     private void timed(Link from, @Nullable RoundTrips own) {
-        if (from != link) {
+        if (from != link || own != null && own.isNearby()) {
             return;
         }
-        if (own == null) {
-            work = loop.after(pause, () -> survey(from));
-        } else if (!own.isNearby()) {
+        if (own != null && own.isSteady()) {
             survey(from);
+        } else {
+            startOverLater(from);
         }
     }
 
@@ -110,11 +121,11 @@ final class PeerDistances {
             return;
         }
         boolean confirmed = far.equals(before == null ? Set.of() : before);
-        known = confirmed && times.keySet().containsAll(options.addresses());
+        known = confirmed
+                && times.keySet().containsAll(options.addresses())
+                && times.values().stream().allMatch(RoundTrips::isSteady);
         if (!known) {
-            work = loop.after(pause, () -> survey(from));
-            Duration longer = pause.multipliedBy(2);
-            pause = longer.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : longer;
+            startOverLater(from);
         }
         if (confirmed && !far.isEmpty()) {
             addresses.putLast(far, from.address());

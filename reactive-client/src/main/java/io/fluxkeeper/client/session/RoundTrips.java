@@ -16,6 +16,9 @@ record RoundTrips(long shortestNanos, long medianNanos) {
     /** A smaller difference between two peers is not worth a move. */
     private static final long DIFFERENCE_NANOS_MIN = Duration.ofMillis(1).toNanos();
 
+    /** On a long path, the times may vary by a twentieth without being taken for load. */
+    private static final int JITTER_DIVISOR = 20;
+
     private static final int SAMPLES = 7;
 
     /** Times requests on the link, and passes on the result, or null if one fails. Runs on the link's event loop. */
@@ -28,9 +31,14 @@ record RoundTrips(long shortestNanos, long medianNanos) {
         return shortestNanos < DIFFERENCE_NANOS_MIN;
     }
 
+    /** Whether the times agree. Distance delays every request equally, whereas the wait at a busy peer varies. */
+    boolean isSteady() {
+        return medianNanos - shortestNanos < Math.max(DIFFERENCE_NANOS_MIN, shortestNanos / JITTER_DIVISOR);
+    }
+
     /** Compares this peer's median with the other's best time, so that noise speaks against a difference. */
     boolean isClearlyNearerThan(RoundTrips other) {
-        return other.shortestNanos >= Math.max(2 * medianNanos, medianNanos + DIFFERENCE_NANOS_MIN);
+        return other.isSteady() && other.shortestNanos >= Math.max(2 * medianNanos, medianNanos + DIFFERENCE_NANOS_MIN);
     }
 
     private static final class Sampler implements ReplyHandler<ServerReply.Status> {
