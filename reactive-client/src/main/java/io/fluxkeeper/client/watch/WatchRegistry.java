@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.watch;
 
 import io.fluxkeeper.client.connection.Link;
+import io.fluxkeeper.link.LogRateLimit;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,11 +20,14 @@ public final class WatchRegistry {
     /** The maximum number of watches that await their first response, counted separately for each {@link Window}. */
     private static final int OPENING_MAX = 1_000;
 
+    /** A busy peer rejects thousands of watches at once, and a line for each would delay the heartbeats on this loop. */
+    private static final int RETRY_WARNINGS_PER_MINUTE = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(WatchRegistry.class);
 
     private final WatchHost host;
     private final Runnable sendWaitingCalls;
-    private final RetryWarnings retryWarnings = new RetryWarnings(LOG::warn);
+    private final LogRateLimit retryWarnings;
 
     /** Insertion-ordered, so that watches resume in the order they were created. */
     private final Set<WatchSubscription> watches = new LinkedHashSet<>();
@@ -40,6 +44,7 @@ public final class WatchRegistry {
     public WatchRegistry(WatchHost host, Runnable sendWaitingCalls) {
         this.host = host;
         this.sendWaitingCalls = sendWaitingCalls;
+        this.retryWarnings = new LogRateLimit(RETRY_WARNINGS_PER_MINUTE, host.loop()::nanos);
     }
 
     /** Registers a watch and opens it as soon as possible. */
@@ -105,7 +110,11 @@ public final class WatchRegistry {
     }
 
     void reportRetry(StreamSpec spec, String reason) {
-        retryWarnings.report(spec.route().name(), reason, host.loop().nanos());
+        long omitted = retryWarnings.admit();
+        if (omitted != LogRateLimit.SUPPRESSED) {
+            String more = omitted == 0 ? "" : " (and " + omitted + " more since the previous warning)";
+            LOG.warn("{} failed and will be retried: {}{}", spec.route().name(), reason, more);
+        }
     }
 
     private void sendQueued() {

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.audit;
 
 import io.fluxkeeper.core.protocol.TraceParent;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.link.LogRateLimit;
 import io.fluxkeeper.server.loop.Delays;
 import io.fluxkeeper.server.loop.PeerMeters;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.front;
 
-import io.fluxkeeper.server.audit.LogRateLimit;
+import io.fluxkeeper.link.LogRateLimit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;

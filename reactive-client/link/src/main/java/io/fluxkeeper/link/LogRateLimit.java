@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.audit;
+package io.fluxkeeper.link;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
