@@ -112,9 +112,7 @@ final class RandomChanges {
             model.tree.put(path, node.with(value, node.acl(), node.creates()));
             model.commit(stat.mzxid(), stat.mtime());
         } else if (luck < 76 && !node.isEphemeral()) {
-            List<Acl> acl = any(ACLS);
-            model.tree.put(path, node.with(node.data(), acl, node.creates()));
-            model.commit(anna.raw().setAcl(path.value(), acl).block(SOON).zxid(), null);
+            setAcl(anna, path, any(ACLS));
         } else if (luck < 84) {
             model.tree.keySet().removeIf(path::contains);
             model.commit(
@@ -135,6 +133,24 @@ final class RandomChanges {
                     anna,
                     any(PATHS.subList(0, random.nextBoolean() ? 4 : 13)),
                     model.copies.size() - 1 - random.nextInt(Math.min(80, model.copies.size())));
+        }
+    }
+
+    private void setAcl(FluxkeeperClient anna, ZnodePath path, @Nullable List<Acl> acl) {
+        PastModel.Node node = model.tree.get(path);
+        model.tree.put(path, node.with(node.data(), acl, node.creates()));
+        model.commit(anna.raw().setAcl(path.value(), acl).block(SOON).zxid(), null);
+    }
+
+    /** Compares a stranger's view while the top is closed, and after it is open again. Not every seed closes a znode by chance. */
+    void compareAroundClosing(FluxkeeperClient anna, FluxkeeperClient stranger) {
+        if (model.tree.isEmpty()) {
+            create(anna);
+        }
+        for (List<Acl> acl : Arrays.asList(List.of(ANNA), null)) {
+            setAcl(anna, TOP, acl);
+            stranger.raw().sync().block(SOON);
+            compare(stranger, true, List.of(TOP));
         }
     }
 

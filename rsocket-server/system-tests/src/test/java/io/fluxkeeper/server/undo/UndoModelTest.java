@@ -163,7 +163,9 @@ class UndoModelTest {
                     changes.step(anna);
                 }
                 changes.compare(anna, false, RandomChanges.PATHS);
-                changes.compare(connect(address, false), true, RandomChanges.PATHS.subList(0, 4));
+                FluxkeeperClient stranger = connect(address, false);
+                changes.compare(stranger, true, RandomChanges.PATHS.subList(0, 4));
+                changes.compareAroundClosing(anna, stranger);
             } finally {
                 closeClients();
             }
