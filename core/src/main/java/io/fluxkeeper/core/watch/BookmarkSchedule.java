@@ -4,7 +4,8 @@ import io.fluxkeeper.core.Zxid;
 
 /**
  * Decides which idle watches get a bookmark, an item that only reports a stream's position. Any write makes every idle watch due, so
- * without a limit, a trickle of writes would keep a peer with many watches busy. The watches therefore take turns. Turns go by subscription id, so the limits hold on average, not in every interval.
+ * without a limit, a trickle of writes would keep a peer with many watches busy. The watches therefore take turns. Turns go by
+ * subscription id, so the limits hold on average, not in every interval.
  */
 final class BookmarkSchedule {
     /** The most bookmarks that one connection gets per interval. */
