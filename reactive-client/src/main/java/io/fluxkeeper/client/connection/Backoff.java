@@ -22,9 +22,24 @@ public final class Backoff {
 
     /** Returns the delay before the next retry, and doubles the base delay for the following call. */
     public Duration next() {
-        long whole = nextNanos;
-        nextNanos = Math.min(longestNanos, whole * 2);
-        return Duration.ofNanos(whole - (long) (random.nextDouble() * whole / 2));
+        Duration delay = current();
+        lengthen();
+        return delay;
+    }
+
+    /** Returns the base delay shortened by jitter, without doubling it. */
+    public Duration current() {
+        return Duration.ofNanos(nextNanos - (long) (random.nextDouble() * nextNanos / 2));
+    }
+
+    /** Returns the base delay, which has no jitter. */
+    public Duration base() {
+        return Duration.ofNanos(nextNanos);
+    }
+
+    /** Doubles the base delay, up to the maximum. */
+    public void lengthen() {
+        nextNanos = Math.min(longestNanos, nextNanos * 2);
     }
 
     /** Resets the delay to the minimum after a success. */

@@ -150,7 +150,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         this.addresses = new Addresses(options.addresses(), random);
         this.preferredPeerReturn =
                 new PreferredPeerReturn(loop, options, addresses, random, this::returnToPreferredPeer);
-        this.distances = new PeerDistances(loop, options, addresses, this::onReordered);
+        this.distances = new PeerDistances(loop, options, addresses, random, this::onReordered);
         this.peerDiscovery = new PeerDiscovery(loop, addresses, options.learnsPeers());
         this.attacher = new SessionAttacher(loop, connector, addresses, options, newBackoff(), this);
     }

@@ -3,10 +3,12 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.client.ClientOptions;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.Addresses;
+import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Link;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -23,7 +25,10 @@ final class PeerDistances {
     /** The delay before the first survey, which spares short-lived programs, and before a survey that confirms one. */
     static final Duration PAUSE_SHORT = Duration.ofSeconds(1);
 
-    /** A timing or survey without a final result is repeated after this time, which doubles up to {@link #PAUSE_MAX}. */
+    /**
+     * A timing or survey without a final result is repeated after this time, which doubles up to {@link #PAUSE_MAX}.
+     * Jitter shortens it by up to half, so that the clients of a busy peer do not all measure again at once.
+     */
     static final Duration PAUSE_LONG = Duration.ofSeconds(30);
 
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
@@ -36,23 +41,24 @@ final class PeerDistances {
     private final ClientLoop loop;
     private final ClientOptions options;
     private final Addresses addresses;
+    private final Backoff pause;
     private final Listener listener;
 
     /** The timer or the survey in progress. */
     private Disposable work = Disposables.disposed();
 
     private @Nullable Link link;
-    private Duration pause = PAUSE_LONG;
 
     /** The far peers that the last survey found, if the next survey has yet to confirm them. */
     private @Nullable Set<Address> suspected;
 
     private boolean known;
 
-    PeerDistances(ClientLoop loop, ClientOptions options, Addresses addresses, Listener listener) {
+    PeerDistances(ClientLoop loop, ClientOptions options, Addresses addresses, Random random, Listener listener) {
         this.loop = loop;
         this.options = options;
         this.addresses = addresses;
+        this.pause = new Backoff(PAUSE_LONG, PAUSE_MAX, random);
         this.listener = listener;
         this.known = options.addresses().size() == 1;
     }
@@ -77,9 +83,7 @@ final class PeerDistances {
     }
 
     private void startOverLater(Link from) {
-        timeAfter(pause, from);
-        Duration longer = pause.multipliedBy(2);
-        pause = longer.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : longer;
+        timeAfter(pause.next(), from);
     }
 
     /**

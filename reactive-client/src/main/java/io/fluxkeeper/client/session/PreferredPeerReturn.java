@@ -4,6 +4,7 @@ import io.fluxkeeper.client.ClientOptions;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.Addresses;
+import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import java.time.Duration;
 import java.util.Random;
@@ -37,24 +38,23 @@ final class PreferredPeerReturn {
     private final ClientLoop loop;
     private final ClientOptions options;
     private final Addresses addresses;
-    private final Random random;
+    private final Backoff pause;
     private final Migrator migrator;
 
-    private Duration pause = PAUSE_MIN;
     private @Nullable Disposable next;
 
     PreferredPeerReturn(ClientLoop loop, ClientOptions options, Addresses addresses, Random random, Migrator migrator) {
         this.loop = loop;
         this.options = options;
         this.addresses = addresses;
-        this.random = random;
+        this.pause = new Backoff(PAUSE_MIN, PAUSE_MAX, random);
         this.migrator = migrator;
     }
 
     void attached(Address peer) {
         stop();
         if (peer.equals(addresses.preferred())) {
-            next = loop.after(pause, () -> pause = PAUSE_MIN);
+            next = loop.after(pause.base(), pause::reset);
         } else {
             scheduleProbe();
         }
@@ -69,8 +69,7 @@ final class PreferredPeerReturn {
     }
 
     private void scheduleProbe() {
-        long nanos = pause.toNanos();
-        next = loop.after(Duration.ofNanos(nanos - (long) (random.nextDouble() * nanos / 2)), this::probe);
+        next = loop.after(pause.current(), this::probe);
     }
 
     private void probe() {
@@ -84,8 +83,7 @@ final class PreferredPeerReturn {
         }
         boolean serves = peer.status() != null && peer.status().serving();
         if (serves && migrator.returnToPreferredPeer()) {
-            Duration longer = pause.multipliedBy(2);
-            pause = longer.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : longer;
+            pause.lengthen();
         } else {
             scheduleProbe();
         }
