@@ -90,11 +90,13 @@ final class Corruption {
         }
     }
 
+    /** A scrubber pass finds no blobs while the state file is being rewritten. A real peer repeats the pass later. */
     private void awaitCheckpoints() {
         await(
                 "a quiet moment",
                 () -> simulation.peers().stream()
                         .allMatch(peer -> peer.transfers().checkpoint().equals(peer.applied())
+                                && !peer.transfers().store().isDamaged()
                                 && peer.isQuiet()
                                 && peer.applied().equals(simulation.model().last())));
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.simulation.check.EqualDigests;
 import io.fluxkeeper.core.simulation.check.Violation;
@@ -40,6 +41,9 @@ final class LostRow {
 
     /** Requires an ensemble without clients, whose peers all have the same checkpoint. */
     void run() {
+        if (simulation.model().last().equals(Zxid.ZERO)) {
+            return; // the first rows are stored with the first transaction, so there is no row to lose
+        }
         List<SimulatedPeer> peers = simulation.peers();
         SortedSet<String> before = lastingZnodes(peers.get(0));
         String victim = List.copyOf(before).get(random.nextInt(before.size()));

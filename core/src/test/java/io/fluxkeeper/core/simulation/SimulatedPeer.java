@@ -186,9 +186,22 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return changeReads > 0 || values.areUnderWay();
     }
 
-    /** Whether every logged entry is durable and applied. */
+    /**
+     * Whether this peer's log is durable, and nothing is left to apply. A Multi-Paxos follower may keep votes of an
+     * earlier ballot beyond the end of its leader's log. They stay undecided until the leader uses those slots.
+     */
     boolean isQuiet() {
-        return unsynced.isEmpty() && mailbox.isEmpty() && view().lastLogged().equals(applied());
+        return unsynced.isEmpty()
+                && mailbox.isEmpty()
+                && (view().lastLogged().equals(applied()) || hasAppliedAllOfItsLeader());
+    }
+
+    private boolean hasAppliedAllOfItsLeader() {
+        Effect.Status status = view().status();
+        return status.serving()
+                && simulation.peersUp().stream()
+                        .anyMatch(other -> other.id.equals(status.leader())
+                                && other.view().lastLogged().equals(applied()));
     }
 
     boolean isPaused() {

@@ -176,9 +176,12 @@ class SimulationIT {
         "multi-paxos, 5400",
         "multi-paxos, 6002446",
         "multi-paxos, 6005641",
+        "multi-paxos, 7500430",
+        "multi-paxos, 7501000",
         "multi-paxos, 13000148",
         "multi-paxos, 13000320",
-        "multi-paxos, 13000359"
+        "multi-paxos, 13000359",
+        "multi-paxos, 15500204"
     })
     void regressionSeedsPass(String consensus, long seed) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(seed, seed);
