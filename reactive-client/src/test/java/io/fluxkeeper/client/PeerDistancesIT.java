@@ -43,7 +43,7 @@ class PeerDistancesIT {
         return scene.server.expect(EnsembleStatus.class);
     }
 
-    /** Answers the seven requests of one timing, each after its delay. */
+    /** Answers consecutive requests, each after its delay. A series has seven. */
     private void answerAfter(TestServer.Received<EnsembleStatus> first, long... millis) {
         for (int i = 0; i < millis.length; i++) {
             TestServer.Received<EnsembleStatus> request = i == 0 ? first : scene.server.expect(EnsembleStatus.class);
@@ -55,6 +55,7 @@ class PeerDistancesIT {
     @Test
     void busyPeerIsTimedAgainAndOnlySteadyDelaysCauseASurvey() {
         answerAfter(startTiming(), 9, 3, 40, 12, 5, 25, 7);
+        answerAfter(scene.server.expect(EnsembleStatus.class), 30, 8, 4, 19, 11, 6, 22);
 
         await().until(() -> scene.timer.delays().contains(PAUSE));
         scene.timer.fire(PAUSE);
@@ -62,6 +63,15 @@ class PeerDistancesIT {
         assertThat(other.connectionCount()).isZero();
 
         answerAfter(again, 9, 3, 3, 3, 3, 4, 3);
+
+        other.expect(EnsembleStatus.class);
+    }
+
+    @Test
+    void oneDisturbedSeriesDoesNotPostponeTheSurvey() {
+        answerAfter(startTiming(), 40, 58, 61, 57, 55, 41, 60);
+
+        answerAfter(scene.server.expect(EnsembleStatus.class), 40, 41, 40, 44, 42, 40, 41);
 
         other.expect(EnsembleStatus.class);
     }

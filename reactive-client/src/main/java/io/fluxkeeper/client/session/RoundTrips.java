@@ -16,10 +16,16 @@ record RoundTrips(long shortestNanos, long medianNanos) {
     /** A smaller difference between two peers is not worth a move. */
     private static final long DIFFERENCE_NANOS_MIN = Duration.ofMillis(1).toNanos();
 
-    /** On a long path, the times may vary by a twentieth without being taken for load. */
-    private static final int JITTER_DIVISOR = 20;
+    /**
+     * On a long path, the times may vary by a quarter without being taken for load. A busy machine adds a few milliseconds
+     * to any path, whereas the median at an overloaded peer is typically twice its shortest time or more.
+     */
+    private static final int JITTER_DIVISOR = 4;
 
     private static final int SAMPLES = 7;
+
+    /** A garbage collection or a burst of work can disturb one series of samples, so an unsteady one is repeated. */
+    private static final int SERIES_MAX = 2;
 
     /** Times requests on the link, and passes on the result, or null if one fails. Runs on the link's event loop. */
     static void measure(ClientLoop loop, Link link, Consumer<@Nullable RoundTrips> done) {
@@ -62,13 +68,16 @@ record RoundTrips(long shortestNanos, long medianNanos) {
 
         @Override
         public void onReply(ServerReply.Status status, int any) {
-            nanos[taken++] = loop.nanos() - sentNanos;
-            if (taken < SAMPLES) {
-                send();
-            } else {
+            nanos[taken++ % SAMPLES] = loop.nanos() - sentNanos;
+            if (taken % SAMPLES == 0) {
                 Arrays.sort(nanos);
-                done.accept(new RoundTrips(nanos[0], nanos[SAMPLES / 2]));
+                RoundTrips series = new RoundTrips(nanos[0], nanos[SAMPLES / 2]);
+                if (series.isSteady() || taken == SERIES_MAX * SAMPLES) {
+                    done.accept(series);
+                    return;
+                }
             }
+            send();
         }
 
         @Override

@@ -13,6 +13,7 @@ class RoundTripsTest {
     @CsvSource({
         "another zone, 3000, 3200, true",
         "another continent with some jitter, 100000, 103000, true",
+        "another zone that a busy machine times, 42000, 50000, true",
         "hardly farther, 1900, 1950, false",
         "busy, 3000, 9000, false",
         "overloaded, 100000, 140000, false"
