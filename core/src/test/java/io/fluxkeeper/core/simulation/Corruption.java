@@ -95,10 +95,10 @@ final class Corruption {
         await(
                 "a quiet moment",
                 () -> simulation.peers().stream()
-                        .allMatch(peer -> peer.transfers().checkpoint().equals(peer.applied())
-                                && !peer.transfers().store().isDamaged()
-                                && peer.isQuiet()
-                                && peer.applied().equals(simulation.model().last())));
+                        .allMatch(
+                                peer -> peer.applied().equals(simulation.model().last())
+                                        && peer.checkpointIfQuiet()
+                                        && !peer.transfers().store().isDamaged()));
     }
 
     /**

@@ -127,10 +127,7 @@ final class LostRow {
     }
 
     private static boolean isSettled(SimulatedPeer peer) {
-        return serves(peer)
-                && peer.disk().membership() == Membership.FOUNDED
-                && peer.isQuiet()
-                && peer.transfers().checkpoint().equals(peer.applied());
+        return serves(peer) && peer.disk().membership() == Membership.FOUNDED && peer.checkpointIfQuiet();
     }
 
     private static boolean serves(SimulatedPeer peer) {

@@ -102,9 +102,8 @@ final class MajorityDamage {
         await(
                 "a quiet moment",
                 () -> simulation.peers().stream()
-                        .allMatch(peer -> peer.isQuiet()
-                                && peer.applied().equals(simulation.model().last())
-                                && peer.transfers().checkpoint().equals(peer.applied())));
+                        .allMatch(
+                                peer -> peer.applied().equals(simulation.model().last()) && peer.checkpointIfQuiet()));
         quiet = false;
         for (SimulatedPeer peer : simulation.peers()) {
             peer.disk().trim(peer.applied()); // with the whole log, a repair needs no rows

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.simulation;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
@@ -187,21 +188,28 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     }
 
     /**
-     * Whether this peer's log is durable, and nothing is left to apply. A Multi-Paxos follower may keep votes of an
-     * earlier ballot beyond the end of its leader's log. They stay undecided until the leader uses those slots.
+     * Takes a checkpoint if this peer's log is durable and nothing is left to apply.
+     *
+     * @return whether the state file now holds everything that the peer has applied
      */
-    boolean isQuiet() {
+    boolean checkpointIfQuiet() {
         return unsynced.isEmpty()
                 && mailbox.isEmpty()
-                && (view().lastLogged().equals(applied()) || hasAppliedAllOfItsLeader());
+                && (view().lastLogged().equals(applied()) || hasOnlyUndecidedVotesLeft())
+                && transfers().checkpoint().equals(applied());
     }
 
-    private boolean hasAppliedAllOfItsLeader() {
+    /**
+     * A Multi-Paxos follower may keep votes of an earlier ballot beyond the end of its leader's log. They stay undecided
+     * until the leader uses those slots.
+     */
+    private boolean hasOnlyUndecidedVotesLeft() {
         Effect.Status status = view().status();
-        return status.serving()
-                && simulation.peersUp().stream()
-                        .anyMatch(other -> other.id.equals(status.leader())
-                                && other.view().lastLogged().equals(applied()));
+        if (simulation.algorithm() != Algorithm.MULTI_PAXOS || !status.serving()) {
+            return false;
+        }
+        SimulatedPeer leader = simulation.peer(status.leader());
+        return leader.isUp() && leader.view().lastLogged().equals(applied());
     }
 
     boolean isPaused() {
