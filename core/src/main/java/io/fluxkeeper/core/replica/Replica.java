@@ -148,14 +148,14 @@ public final class Replica {
         sequencer =
                 new LeaderSequencer(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
         ForwardedWriteProcessor forwards = new ForwardedWriteProcessor(context, sequencer);
-        writes = new WriteProcessor(context, attachments, sequencer, versions);
+        members = new MembershipProcessor(context, effect -> effects.add(effect));
+        writes = new WriteProcessor(context, attachments, sequencer, versions, members::addressConflict);
         values = new BlobLoader(context, effect -> effects.add(effect));
         repair = new BlobRepair(context, effect -> effects.add(effect));
         responseBudget = new ResponseBudget(context, values);
         changeLogReads = new ChangeLogReads(effect -> effects.add(effect));
         reads = new ReadProcessor(context, responseBudget, changeLogReads);
         sessions = new SessionProcessor(context, attachments, sequencer, reads);
-        members = new MembershipProcessor(context, effect -> effects.add(effect));
         LoadPathPolicy loadPaths = new LoadPathPolicy(context);
         peer = new PeerAdminProcessor(context, attachments, loadPaths);
         dispatcher = new RequestDispatcher(

@@ -22,6 +22,7 @@ import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.Attachments.Attachment;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.write.ReplyResendThrottle;
+import io.fluxkeeper.core.replica.write.RequestedWrite;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.znode.Identity;
@@ -85,55 +86,24 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
 
     @Override
     public void onTreeWrite(Requested from, ClientRequest.TreeWrite request) {
-        WriteStamp stamp = request.stamp();
-        if (stamp == null) {
-            if (isOpen(from) && !rejectIfAddressConflict(from, null, null, request.operations())) {
-                writes.write(from, null, null, request.listsResults(), request.operations());
-            }
-            return;
-        }
-        Attachment attachment = attachedOrReject(from.connection(), from.handle(), stamp.session());
-        if (attachment != null
-                && !answerEarly(from.connection(), from.handle(), stamp)
-                && !rejectIfAddressConflict(from, stamp, attachment, request.operations())) {
-            writes.write(from, stamp, attachment, request.listsResults(), request.operations());
-        }
-    }
-
-    /**
-     * Rejects the write if it would put a wrong address for a running peer into the member list. Returns whether the
-     * write was rejected. If the client is not allowed to change the members, this check is skipped, so that the later
-     * permission check rejects the write instead.
-     */
-    private boolean rejectIfAddressConflict(
-            Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
-        String conflict = members.addressConflict(operations);
-        if (conflict == null || !context.operators.allows(Action.CHANGE_MEMBERS, caller.identities())) {
-            return false;
-        }
-        if (stamp == null || attachment == null) {
-            reject(caller.handle(), ErrorCode.BAD_ARGUMENTS, conflict);
-        } else {
-            writes.rejectInvalid(
-                    new ReplicaInput.InvalidWrite(
-                            caller.connection(), caller.handle(), stamp, ErrorCode.BAD_ARGUMENTS, conflict),
-                    attachment);
-        }
-        return true;
+        write(from, request.stamp(), RequestedWrite.of(request.operations(), request.listsResults()));
     }
 
     @Override
     public void onWhen(Requested from, ClientRequest.When request) {
-        WriteStamp stamp = request.stamp();
+        write(from, request.stamp(), RequestedWrite.of(request));
+    }
+
+    private void write(Requested from, @Nullable WriteStamp stamp, RequestedWrite write) {
         if (stamp == null) {
             if (isOpen(from)) {
-                writes.when(from, request, null);
+                writes.write(from, null, null, write);
             }
             return;
         }
         Attachment attachment = attachedOrReject(from.connection(), from.handle(), stamp.session());
         if (attachment != null && !answerEarly(from.connection(), from.handle(), stamp)) {
-            writes.when(from, request, attachment);
+            writes.write(from, stamp, attachment, write);
         }
     }
 
@@ -279,10 +249,8 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
 
     public void write(Caller caller, WriteStamp stamp, boolean multi, List<Operation> operations) {
         Attachment attachment = attachedOrMoved(caller, stamp.session());
-        if (attachment != null
-                && !replyIfApplied(caller.handle(), stamp)
-                && !rejectIfAddressConflict(caller, stamp, attachment, operations)) {
-            writes.write(caller, stamp, attachment, multi, operations);
+        if (attachment != null && !replyIfApplied(caller.handle(), stamp)) {
+            writes.write(caller, stamp, attachment, RequestedWrite.of(operations, multi));
         }
     }
 

@@ -91,11 +91,9 @@ public final class ReplicaHarness {
 
     /** Creates a leader with the newest semantics version and ACLs enforced. */
     static ReplicaHarness withTreeOf(long treeBytesMax) {
-        EnsembleSettings newest = EnsembleSettings.DEFAULT.with(
-                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L)));
         ReplicaConfig.Bounds bounds =
                 new ReplicaConfig.Bounds(20_000, 10_000, 100, 1_000, 8 << 20, 1_000, 20, 0, 1 << 20, treeBytesMax);
-        return new ReplicaHarness(newest, false, bounds).leads();
+        return new ReplicaHarness(newest(), false, bounds).leads();
     }
 
     /** Creates a replica that has no leader yet, and on which read-only mode is enabled. */
@@ -113,8 +111,29 @@ public final class ReplicaHarness {
 
     private ReplicaHarness(
             EnsembleSettings settings, boolean raisesNew, ReplicaConfig.Bounds bounds, PeerAccess access) {
+        this(settings, raisesNew, bounds, access, Map.of());
+    }
+
+    /** A leader at the newest semantics version that knows its own address. */
+    public static ReplicaHarness leadingAt(String address) {
+        return new ReplicaHarness(
+                        newest(), false, ReplicaConfig.Bounds.DEFAULT, PeerAccess.DEFAULT, Map.of(SELF, address))
+                .leads();
+    }
+
+    private static EnsembleSettings newest() {
+        return EnsembleSettings.DEFAULT.with(
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L)));
+    }
+
+    private ReplicaHarness(
+            EnsembleSettings settings,
+            boolean raisesNew,
+            ReplicaConfig.Bounds bounds,
+            PeerAccess access,
+            Map<PeerId, String> addresses) {
         ReplicaConfig config = new ReplicaConfig(
-                new Ensemble(SELF, new TreeSet<>(Set.of(SELF, OTHER, new PeerId(3)))),
+                new Ensemble(SELF, new TreeSet<>(Set.of(SELF, OTHER, new PeerId(3))), new TreeMap<>(addresses)),
                 1,
                 TICK_MILLIS,
                 bounds,

@@ -3,7 +3,6 @@ package io.fluxkeeper.core.replica.context;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.ReadRequest;
 import io.fluxkeeper.core.protocol.LogSanitizer;
-import io.fluxkeeper.core.replica.write.WriteChecks;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dry run for ACLs. While ACLs are not enforced, reports the requests that enforcement would deny and the znodes that
@@ -103,8 +103,7 @@ public final class AclDryRun {
     }
 
     /** Reports a write that passed validation only because ACLs are not enforced. */
-    public void checkWrite(WriteChecks checks, List<Identity> identities) {
-        String path = checks.invalidOnceEnforced();
+    public void reportInvalidAcl(@Nullable String path, List<Identity> identities) {
         if (path != null) {
             reportDenied("an invalid ACL for " + path, identities);
         }

@@ -10,14 +10,12 @@ import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
-import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.replica.write.MemberChecks;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.MemberList;
 import java.util.ArrayList;
@@ -152,16 +150,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
         return warning;
     }
 
-    /** Returns an error if these operations list a running peer at a wrong address; otherwise null. */
-    public @Nullable String addressConflict(List<Operation> operations) {
-        for (Operation operation : operations) {
-            MemberList next = operation.target().equals(MemberList.PATH) ? MemberChecks.listIn(operation) : null;
-            String conflict = next == null ? null : addresses.conflictWith(next, wanted);
-            if (conflict != null) {
-                return conflict;
-            }
-        }
-        return null;
+    /** Returns an error if the list has a running peer at a wrong address; otherwise null. */
+    public @Nullable String addressConflict(MemberList next) {
+        return addresses.conflictWith(next, wanted);
     }
 
     @Override

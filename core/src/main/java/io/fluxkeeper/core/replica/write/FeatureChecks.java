@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.replica.write;
 
 import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -21,9 +20,8 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
     }
 
     /** Returns an error message if the given semantics version does not support the conditions; otherwise null. */
-    static @Nullable String checkSupported(ClientRequest.When request, int version) {
-        if (version < SemanticsVersion.UNDO
-                && request.when().stream().anyMatch(Condition.Unchanged.class::isInstance)) {
+    static @Nullable String checkSupported(List<Condition> conditions, int version) {
+        if (version < SemanticsVersion.UNDO && conditions.stream().anyMatch(Condition.Unchanged.class::isInstance)) {
             return check("the condition 'unchanged'", SemanticsVersion.UNDO, version);
         }
         return check("a conditional write", SemanticsVersion.CONDITIONS, version);

@@ -10,11 +10,11 @@ import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a write to the member list before it is logged, because peers act on a new list immediately. */
-public final class MemberChecks {
+final class MemberChecks {
     private MemberChecks() {}
 
     /** Returns why a write to the member list is rejected; null if the write is valid or targets an unrelated znode. */
-    static @Nullable WriteRejection check(Operation operation, StateMachine state) {
+    static @Nullable WriteRejection check(Operation operation, StateMachine state, AddressCheck addresses) {
         String path = operation.target();
         if (!path.startsWith(MemberList.PATH)) {
             return null; // the common case
@@ -35,22 +35,11 @@ public final class MemberChecks {
                                     + ", but this ensemble is at version " + state.semanticsVersion())
                     : null;
         }
-        String violation = validate(operation);
+        String violation = validate(operation, addresses);
         return violation == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, violation);
     }
 
-    /** Returns the member list that the operation writes; null if the operation writes no list or an invalid one. */
-    public static @Nullable MemberList listIn(Operation operation) {
-        if (validate(operation) != null) {
-            return null;
-        }
-        if (operation instanceof Operation.SetData set) {
-            return MemberList.of(set.data());
-        }
-        return operation instanceof Operation.Create create ? MemberList.of(create.data()) : null;
-    }
-
-    private static @Nullable String validate(Operation operation) {
+    private static @Nullable String validate(Operation operation, AddressCheck addresses) {
         byte[] data;
         if (operation instanceof Operation.SetData set) {
             data = set.data();
@@ -65,8 +54,7 @@ public final class MemberChecks {
             return "the member list cannot be deleted, because peers would revert to their startup configuration";
         }
         try {
-            MemberList.of(data);
-            return null;
+            return addresses.conflictWith(MemberList.of(data));
         } catch (IllegalArgumentException invalidList) {
             return String.valueOf(invalidList.getMessage());
         }

@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.replica.write;
 
 import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class NegativeVersions {
     private NegativeVersions() {}
 
-    static @Nullable WriteRejection check(List<Operation> operations, StateMachine state, Caller caller) {
+    private static @Nullable WriteRejection check(List<Operation> operations, StateMachine state, Caller caller) {
         for (int i = 0; i < operations.size(); i++) {
             Operation operation = operations.get(i);
             WriteRejection why = check(
@@ -32,9 +31,9 @@ final class NegativeVersions {
         return null;
     }
 
-    static @Nullable WriteRejection check(ClientRequest.When request, StateMachine state, Caller caller) {
-        for (Condition condition : request.when()) {
-            WriteRejection why = condition instanceof Condition.Version expected
+    static @Nullable WriteRejection check(RequestedWrite request, StateMachine state, Caller caller) {
+        for (int i = 0; i < request.when().size(); i++) {
+            WriteRejection why = request.when().get(i) instanceof Condition.Version expected
                     ? check(expected.path().value(), expected.version(), false, state, caller)
                     : null;
             if (why != null) {

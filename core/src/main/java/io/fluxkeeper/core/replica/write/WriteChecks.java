@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.replica.write;
 
 import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Validates a write before it is logged, and rejects features that the current semantics version lacks. Also expands
  * the {@code auth} scheme in ACLs, since only the client's own peer knows the client's identities.
  */
-public final class WriteChecks {
+final class WriteChecks {
     /** Why a write is rejected. */
     record WriteRejection(ErrorCode code, String path, String message) {}
 
@@ -30,15 +29,24 @@ public final class WriteChecks {
 
     private final StateMachine state;
     private final OperatorPolicy operators;
+    private final AddressCheck addresses;
     private final List<Identity> identities;
 
     private @Nullable String invalidOnceEnforced;
 
     /** @param identities the writer's authenticated identities */
-    WriteChecks(StateMachine state, OperatorPolicy operators, List<Identity> identities) {
+    WriteChecks(StateMachine state, OperatorPolicy operators, AddressCheck addresses, List<Identity> identities) {
         this.state = state;
         this.operators = operators;
+        this.addresses = addresses;
         this.identities = identities;
+    }
+
+    /** Returns why the write is rejected; null if it is valid. An invalid branch is rejected even if it would not run. */
+    @Nullable WriteRejection check(RequestedWrite write) {
+        WriteRejection why = write.isConditional() ? checkConditions(write.when()) : null;
+        why = why == null ? check(write.then()) : why;
+        return why == null && write.isConditional() ? check(write.otherwise()) : why;
     }
 
     /** Returns why the operations are rejected; null if they are valid. */
@@ -70,14 +78,13 @@ public final class WriteChecks {
                                 + state.semanticsVersion());
     }
 
-    /** Validates both branches of a conditional write. An invalid branch is rejected even if it would not run. */
-    @Nullable WriteRejection check(ClientRequest.When request) {
-        String unsupported = FeatureChecks.checkSupported(request, state.semanticsVersion());
+    private @Nullable WriteRejection checkConditions(List<Condition> conditions) {
+        String unsupported = FeatureChecks.checkSupported(conditions, state.semanticsVersion());
         if (unsupported != null) {
             return new WriteRejection(
-                    ErrorCode.UNIMPLEMENTED, request.when().get(0).path().value(), unsupported);
+                    ErrorCode.UNIMPLEMENTED, conditions.get(0).path().value(), unsupported);
         }
-        for (Condition condition : request.when()) {
+        for (Condition condition : conditions) {
             String path = condition.path().value();
             // A condition would reveal whether a user of that name exists.
             WriteRejection denied = Users.isWithin(path) ? check(Action.ACCESS_USERS, path) : null;
@@ -85,8 +92,7 @@ public final class WriteChecks {
                 return denied;
             }
         }
-        WriteRejection refusal = check(request.then());
-        return refusal == null ? check(request.otherwise()) : refusal;
+        return null;
     }
 
     private @Nullable WriteRejection check(Operation operation) {
@@ -110,7 +116,7 @@ public final class WriteChecks {
         if (Users.isWithin(path)) {
             return UserChecks.check(operation, state.semanticsVersion());
         }
-        WriteRejection members = MemberChecks.check(operation, state);
+        WriteRejection members = MemberChecks.check(operation, state, addresses);
         if (members != null) {
             return members;
         }
@@ -145,7 +151,7 @@ public final class WriteChecks {
     }
 
     /** Returns the first path whose new ACL would have been rejected if ACLs were enforced; null if there is none. */
-    public @Nullable String invalidOnceEnforced() {
+    @Nullable String invalidOnceEnforced() {
         return invalidOnceEnforced;
     }
 

@@ -46,6 +46,7 @@ public final class WriteProcessor implements ReplicaProcessor {
     private final Attachments attachments;
     private final LeaderSequencer sequencer;
     private final FeatureVersionGate versions;
+    private final AddressCheck addresses;
     private final WriteAdmission admission;
     private final PendingWrites pendingWrites;
     private final BinaryWriter scratch = new BinaryWriter();
@@ -66,11 +67,16 @@ public final class WriteProcessor implements ReplicaProcessor {
     private boolean leaderSteppingDown;
 
     public WriteProcessor(
-            ReplicaContext context, Attachments attachments, LeaderSequencer sequencer, FeatureVersionGate versions) {
+            ReplicaContext context,
+            Attachments attachments,
+            LeaderSequencer sequencer,
+            FeatureVersionGate versions,
+            AddressCheck addresses) {
         this.context = context;
         this.attachments = attachments;
         this.sequencer = sequencer;
         this.versions = versions;
+        this.addresses = addresses;
         this.admission = new WriteAdmission(
                 new ReplicaAdmission(context, attachments),
                 context.config.bounds().treeBytesMax(),
@@ -115,55 +121,29 @@ public final class WriteProcessor implements ReplicaProcessor {
      * Validates a write to the tree and submits it.
      *
      * @param attachment the attachment of the write's session to this peer; null for a write without a session
-     * @param multi whether the reply lists a result for each operation
      */
     public void write(
-            Caller caller,
-            @Nullable WriteStamp stamp,
-            @Nullable Attachment attachment,
-            boolean multi,
-            List<Operation> operations) {
+            Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, RequestedWrite write) {
         long generation = attachment == null ? 0 : attachment.generation;
-        if (rejectsPaths(caller, stamp, generation, operations)) {
+        if (rejectsPaths(caller, stamp, generation, write.then())
+                || rejectsPaths(caller, stamp, generation, write.otherwise())) {
             return;
         }
-        WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
-        WriteChecks.WriteRejection why = NegativeVersions.check(operations, context.state, caller);
-        why = why == null ? checks.check(operations) : why;
+        List<Identity> identities = caller.identities();
+        WriteChecks checks = new WriteChecks(context.state, context.operators, addresses, identities);
+        WriteChecks.WriteRejection why = NegativeVersions.check(write, context.state, caller);
+        why = why == null ? checks.check(write) : why;
         if (why != null) {
             refuse(caller, stamp, generation, why);
             return;
         }
-        context.aclDryRun.checkWrite(checks, caller.identities());
-        Transaction.Body body = new Transaction.Write(
-                        stamp, generation, multi, checks.resolved(operations), caller.identities())
-                .knownTo(context.state.semanticsVersion()); // every peer supports the current version
-        admit(caller, body);
-    }
-
-    /** Like {@link #write}, for a conditional write ({@code znode.when}). */
-    public void when(Caller caller, ClientRequest.When request, @Nullable Attachment attachment) {
-        long generation = attachment == null ? 0 : attachment.generation;
-        WriteStamp stamp = request.stamp();
-        if (rejectsPaths(caller, stamp, generation, request.then())
-                || rejectsPaths(caller, stamp, generation, request.otherwise())) {
-            return;
-        }
-        WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
-        WriteChecks.WriteRejection why = NegativeVersions.check(request, context.state, caller);
-        why = why == null ? checks.check(request) : why;
-        if (why != null) {
-            refuse(caller, stamp, generation, why);
-            return;
-        }
-        context.aclDryRun.checkWrite(checks, caller.identities());
-        Transaction.Body body = new Transaction.When(
-                stamp,
-                generation,
-                request.when(),
-                checks.resolved(request.then()),
-                checks.resolved(request.otherwise()),
-                caller.identities());
+        context.aclDryRun.reportInvalidAcl(checks.invalidOnceEnforced(), identities);
+        List<Operation> then = checks.resolved(write.then());
+        Transaction.Body body = write.isConditional()
+                ? new Transaction.When(
+                        stamp, generation, write.when(), then, checks.resolved(write.otherwise()), identities)
+                : new Transaction.Write(stamp, generation, write.listsResults(), then, identities)
+                        .knownTo(context.state.semanticsVersion()); // every peer supports the current version
         admit(caller, body);
     }
 

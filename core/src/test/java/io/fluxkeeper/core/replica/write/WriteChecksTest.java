@@ -3,7 +3,6 @@ package io.fluxkeeper.core.replica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -76,18 +75,18 @@ class WriteChecksTest {
         WriteChecks checks = checks(harness);
         List<Condition> when = List.of(Condition.exists("/a"));
         Operation config = new Operation.SetData(ZnodePath.of("/zookeeper/config"), null, -1);
-        assertThat(checks.check(new ClientRequest.When(when, List.of(), List.of(), null))
+        assertThat(checks.check(new RequestedWrite(when, List.of(), List.of(), true))
                         .message())
                 .isEqualTo("a conditional write requires semantics version 4, but this ensemble is at version 3");
 
         raise(harness, SemanticsVersion.known());
 
-        assertThat(checks.check(new ClientRequest.When(when, List.of(), List.of(), null)))
+        assertThat(checks.check(new RequestedWrite(when, List.of(), List.of(), true)))
                 .isNull();
-        assertThat(checks.check(new ClientRequest.When(when, List.of(config), List.of(), null))
+        assertThat(checks.check(new RequestedWrite(when, List.of(config), List.of(), true))
                         .code())
                 .isEqualTo(ErrorCode.NO_AUTH);
-        assertThat(checks.check(new ClientRequest.When(when, List.of(), List.of(config), null))
+        assertThat(checks.check(new RequestedWrite(when, List.of(), List.of(config), true))
                         .code())
                 .isEqualTo(ErrorCode.NO_AUTH);
     }
@@ -98,7 +97,7 @@ class WriteChecksTest {
 
     private static WriteChecks checks(StateHarness harness) {
         OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
-        return new WriteChecks(harness.state, policy, List.of(Identity.ANYONE));
+        return new WriteChecks(harness.state, policy, list -> null, List.of(Identity.ANYONE));
     }
 
     /** The peer's state may be empty or stale, which would make a restricted ensemble look open. */
@@ -108,11 +107,11 @@ class WriteChecksTest {
         OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> false);
         List<Operation> change = List.of(new Operation.SetData(ZnodePath.of(MemberList.PATH), null, -1));
 
-        assertThat(new WriteChecks(harness.state, policy, List.of())
+        assertThat(new WriteChecks(harness.state, policy, list -> null, List.of())
                         .check(change)
                         .code())
                 .isEqualTo(ErrorCode.NOT_SERVING);
-        assertThat(new WriteChecks(harness.state, policy, List.of(Identity.SUPER)).check(change))
+        assertThat(new WriteChecks(harness.state, policy, list -> null, List.of(Identity.SUPER)).check(change))
                 .isNull();
     }
 }
