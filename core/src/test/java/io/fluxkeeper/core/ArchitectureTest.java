@@ -1,8 +1,10 @@
 package io.fluxkeeper.core;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -19,6 +21,14 @@ class ArchitectureTest {
     void coreClassesAreImported() {
         assertThat(CORE.size()).isGreaterThan(100);
         assertThat(CORE.contain("io.fluxkeeper.core.replica.Replica")).isTrue();
+    }
+
+    @Test
+    void theReplicasPackagesHaveNoCycle() {
+        slices().matching("io.fluxkeeper.core.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(CORE.that(JavaClass.Predicates.resideInAPackage("io.fluxkeeper.core.replica..")));
     }
 
     @Test

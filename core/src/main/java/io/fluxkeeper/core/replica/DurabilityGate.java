@@ -112,7 +112,7 @@ public final class DurabilityGate {
         links.put(peer, new LinkQueues(link));
     }
 
-    public void linkDown(PeerId peer, long link) {
+    void linkDown(PeerId peer, long link) {
         if (isUp(peer, link)) {
             links.remove(peer);
         }

@@ -35,9 +35,9 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.replica.fifo.FifoProcessor;
+import io.fluxkeeper.core.replica.fifo.FifoSessions;
 import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
 import io.fluxkeeper.core.replica.maintenance.ContainerReaper;
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
 import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
 import io.fluxkeeper.core.replica.maintenance.TtlReaper;
@@ -46,11 +46,12 @@ import io.fluxkeeper.core.replica.read.ChangeLogReads;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
 import io.fluxkeeper.core.replica.recipe.RecipeStreams;
+import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
+import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
 import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.session.StallEvictor;
 import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateMachine;
@@ -144,7 +145,7 @@ public final class Replica {
             WatchBudget watchBudget) {
         gate = new DurabilityGate(lastBatch);
         context = new ReplicaContext(config, broadcast, new Sink(), new Output(), state);
-        versions = new FeatureVersionGate(context, versionNeeded);
+        versions = new FeatureVersionGate(context, versionNeeded, gate::linkDown);
         sequencer =
                 new LeaderSequencer(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
         ForwardedWriteProcessor forwards = new ForwardedWriteProcessor(context, sequencer);
@@ -162,7 +163,7 @@ public final class Replica {
                 context, attachments, writes, reads, sessions, this::status, versions, members, peer);
         fifo = new FifoProcessor(
                 context,
-                dispatcher,
+                new FifoSessions(context, attachments, sessions, writes),
                 responseBudget,
                 this::overview,
                 watchBudget,
@@ -617,7 +618,7 @@ public final class Replica {
         }
         context.readOnly.closeAll();
         context.state = state;
-        versions.stateReplaced(gate, effects);
+        versions.stateReplaced(effects);
         if (!context.loadingSnapshot) {
             transfer(install); // the store must switch to the snapshot before clients see the new state
         }
@@ -799,7 +800,7 @@ public final class Replica {
 
         @Override
         public void onPersist(Effect.Persist persist) {
-            versions.logged(persist.record(), gate, effects);
+            versions.logged(persist.record(), effects);
             if (persist.record() instanceof DurableRecord.SnapshotInstalled installed) {
                 fetched.journaled(installed, gate.openBatch());
             }

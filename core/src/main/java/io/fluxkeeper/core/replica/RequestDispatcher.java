@@ -1,23 +1,21 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SessionId;
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
+import io.fluxkeeper.core.replica.context.Refusals;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
 import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.Attachments.Attachment;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
@@ -31,8 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point for client requests: runs the common checks and dispatches each request to its processor. */
-public final class RequestDispatcher implements ClientRequest.Handler<Requested> {
-    public static final String SHUTTING_DOWN = "this peer is shutting down; try another peer";
+final class RequestDispatcher implements ClientRequest.Handler<Requested> {
 
     private final ReplicaContext context;
     private final Attachments attachments;
@@ -231,58 +228,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     /** Whether this peer accepts requests. During shutdown, rejects the request and returns false. */
     private boolean isOpen(Requested from) {
         if (context.shuttingDown) {
-            reject(from.handle(), ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN);
+            reject(from.handle(), ErrorCode.SHUTTING_DOWN, Refusals.SHUTTING_DOWN);
         }
         return !context.shuttingDown;
     }
-
-    // The FIFO queues of ZooKeeper clients call the methods below. These methods do not check for shutdown, because the
-    // queue already checked when the request arrived.
-
-    public void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
-        writes.open(caller, request, freshPassword);
-    }
-
-    public void heartbeat(ReplyHandle handle, SessionId session) {
-        sessions.heartbeat(handle, session);
-    }
-
-    public void write(Caller caller, WriteStamp stamp, boolean multi, List<Operation> operations) {
-        Attachment attachment = attachedOrMoved(caller, stamp.session());
-        if (attachment != null && !replyIfApplied(caller.handle(), stamp)) {
-            writes.write(caller, stamp, attachment, RequestedWrite.of(operations, multi));
-        }
-    }
-
-    public void close(Caller caller, WriteStamp stamp) {
-        Attachment attachment = attachedOrMoved(caller, stamp.session());
-        if (attachment != null && !replyIfApplied(caller.handle(), stamp)) {
-            writes.close(caller, stamp, attachment);
-        }
-    }
-
-    private @Nullable Attachment attachedOrMoved(Caller caller, SessionId session) {
-        Attachment attachment = attached(caller.connection(), session);
-        if (attachment == null) {
-            reject(caller.handle(), ErrorCode.UNKNOWN_SESSION, "the session has moved to another connection");
-        }
-        return attachment;
-    }
-
-    public boolean isAttached(long connection, SessionId session) {
-        return attached(connection, session) != null;
-    }
-
-    /** Whether the session is attached on that connection. If so, also marks the session as active. */
-    public boolean touchIfAttached(long connection, SessionId session) {
-        Attachment attachment = attached(connection, session);
-        if (attachment != null) {
-            sessions.touch(attachment);
-        }
-        return attachment != null;
-    }
-
-    // Checks shared by all requests.
 
     /**
      * Answers a write immediately if the write does not need to go through the log. Returns whether an answer was sent.
@@ -306,23 +255,9 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
             return true;
         }
         if (context.shuttingDown) {
-            reject(handle, ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN);
+            reject(handle, ErrorCode.SHUTTING_DOWN, Refusals.SHUTTING_DOWN);
         }
         return context.shuttingDown;
-    }
-
-    /** If the write has already been applied, resends its recorded reply and returns true. */
-    private boolean replyIfApplied(ReplyHandle handle, WriteStamp stamp) {
-        ServerReply recorded = context.state.recordedReply(stamp.session(), stamp.cxid());
-        if (recorded != null) {
-            context.output.reply(handle, recorded);
-        }
-        return recorded != null;
-    }
-
-    private @Nullable Attachment attached(long connection, SessionId session) {
-        Attachment attachment = attachments.find(session);
-        return attachment != null && attachment.connection == connection ? attachment : null;
     }
 
     /**
@@ -330,36 +265,13 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
      * connection, rejects the request and returns null.
      */
     private @Nullable Attachment attachedOrReject(long connection, ReplyHandle handle, SessionId session) {
-        Attachment attachment = attached(connection, session);
+        Attachment attachment = attachments.findOn(session, connection);
         if (attachment != null) {
             sessions.touch(attachment);
             return attachment;
         }
-        context.output.reply(handle, notAttached(context, session));
+        context.output.reply(handle, Refusals.notAttached(context, session));
         return null;
-    }
-
-    /** The error for a request whose session is not attached on its connection. */
-    public static Refused notAttached(ReplicaContext context, SessionId session) {
-        Zxid applied = context.state.applied();
-        boolean couldBeKnown = session.value() <= applied.value();
-        if (couldBeKnown && context.state.session(session) == null) {
-            return sessionExpired(applied, session);
-        }
-        return context.shuttingDown
-                ? Refused.of(applied, ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN)
-                : Refused.of(
-                        applied,
-                        ErrorCode.UNKNOWN_SESSION,
-                        "session " + session
-                                + " is not attached on this connection; attach it with session.open first");
-    }
-
-    public static Refused sessionExpired(Zxid applied, SessionId session) {
-        return Refused.of(
-                applied,
-                ErrorCode.SESSION_EXPIRED,
-                "session " + session + " has expired or was closed; open a new one");
     }
 
     private void reject(ReplyHandle handle, ErrorCode code, String message) {

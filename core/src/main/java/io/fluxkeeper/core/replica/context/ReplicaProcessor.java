@@ -1,9 +1,7 @@
 package io.fluxkeeper.core.replica.context;
 
-import io.fluxkeeper.core.replica.Replica;
-
 /**
- * A component of a {@link Replica} that handles one kind of request or one background job. The replica calls these
+ * A component of a replica that handles one kind of request or one background job. The replica calls these
  * lifecycle hooks on every processor, in a fixed order. Most processors override only a few.
  */
 public interface ReplicaProcessor {

@@ -7,13 +7,14 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.Refusals;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.fifo.FifoQueue.QueuedRequest;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
+import io.fluxkeeper.core.replica.write.RequestedWrite;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.tree.Change;
@@ -51,7 +52,7 @@ import java.util.function.Predicate;
 public final class FifoProcessor
         implements ReplicaProcessor, FifoRequest.Handler<QueuedRequest>, FifoRequest.Submitter<QueuedRequest> {
     private final ReplicaContext context;
-    private final RequestDispatcher dispatcher;
+    private final FifoSessions sessions;
     private final ResponseBudget responseBudget;
     private final Function<List<Identity>, ServerReply> status;
     private final ZooKeeperWatches registrations;
@@ -72,13 +73,13 @@ public final class FifoProcessor
 
     public FifoProcessor(
             ReplicaContext context,
-            RequestDispatcher dispatcher,
+            FifoSessions sessions,
             ResponseBudget responseBudget,
             Function<List<Identity>, ServerReply> status,
             WatchBudget watchBudget,
             BiConsumer<Long, EventBatch.Selection> eventOutput) {
         this.context = context;
-        this.dispatcher = dispatcher;
+        this.sessions = sessions;
         this.responseBudget = responseBudget;
         this.status = status;
         this.watchBudget = watchBudget;
@@ -166,7 +167,7 @@ public final class FifoProcessor
     @Override
     public void onHeartbeat(QueuedRequest pending, FifoRequest.Heartbeat request) {
         if (checkAttached(pending.queue)) {
-            dispatcher.heartbeat(pending, pending.queue.session());
+            sessions.heartbeat(pending, pending.queue.session());
         }
     }
 
@@ -204,14 +205,14 @@ public final class FifoProcessor
 
     private boolean isOpen(FifoQueue queue) {
         if (context.shuttingDown) {
-            end(queue, RequestDispatcher.SHUTTING_DOWN);
+            end(queue, Refusals.SHUTTING_DOWN);
         }
         return !queue.isEnded();
     }
 
     /** Whether the queue's session is still attached here. If so, marks it as active; if not, closes the connection. */
     private boolean checkAttached(FifoQueue queue) {
-        if (isOpen(queue) && !dispatcher.touchIfAttached(queue.connection, queue.session()) && !isOpenReadOnly(queue)) {
+        if (isOpen(queue) && !sessions.touchIfAttached(queue.connection, queue.session()) && !isOpenReadOnly(queue)) {
             end(queue, "the session is not attached to this connection");
         }
         return !queue.isEnded();
@@ -278,7 +279,7 @@ public final class FifoProcessor
     public void open(QueuedRequest pending, FifoRequest.Connect connect) {
         SessionId session = connect.session();
         byte[] password = session == null ? null : connect.password();
-        dispatcher.open(
+        sessions.open(
                 pending,
                 new ClientRequest.OpenSession(timeoutOf(connect), session, NullableBytes.of(password), null),
                 connect.password());
@@ -293,12 +294,12 @@ public final class FifoProcessor
 
     @Override
     public void write(QueuedRequest pending, FifoRequest.Write write) {
-        dispatcher.write(pending, pending.queue.stamp(pending), write.multi(), write.operations());
+        sessions.write(pending, pending.queue.stamp(pending), RequestedWrite.of(write.operations(), write.multi()));
     }
 
     @Override
     public void close(QueuedRequest pending, FifoRequest.Close close) {
-        dispatcher.close(pending, pending.queue.stamp(pending));
+        sessions.close(pending, pending.queue.stamp(pending));
     }
 
     // Replies to submitted requests.
@@ -325,7 +326,7 @@ public final class FifoProcessor
     private boolean isRetryable(ErrorCode code, FifoQueue queue) {
         return switch (code) {
             case TOO_BUSY, DISK_FULL, GAP, WINDOW_FULL -> true;
-            case SESSION_MOVED -> queue.isConnected() && dispatcher.isAttached(queue.connection, queue.session());
+            case SESSION_MOVED -> queue.isConnected() && sessions.isAttached(queue.connection, queue.session());
             default -> false;
         };
     }

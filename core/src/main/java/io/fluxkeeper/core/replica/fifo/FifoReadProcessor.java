@@ -94,14 +94,19 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
             return execute(
                     (client, read) -> ZooKeeperQueries.answer(
                             context.state,
-                            client,
+                            client.session(),
+                            client.identities,
                             request,
                             context.config.access().strict()),
                     queue,
                     new ClientRequest.Exists(path, ReadStamp.NONE));
         }
         return ZooKeeperQueries.answer(
-                context.state, queue, request, context.config.access().strict());
+                context.state,
+                queue.session(),
+                queue.identities,
+                request,
+                context.config.access().strict());
     }
 
     @Override

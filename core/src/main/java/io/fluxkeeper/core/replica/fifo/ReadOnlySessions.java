@@ -5,7 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.Refusals;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
@@ -47,7 +47,7 @@ final class ReadOnlySessions {
         }
         byte[] keys = SessionKeys.keysForAttach(connect.password(), from.identities(), state.semanticsVersion());
         if (!state.mayAttach(session, keys)) {
-            return RequestDispatcher.sessionExpired(applied, session);
+            return Refusals.sessionExpired(applied, session);
         }
         // A connected client believes that it still holds its locks, while a quorum elsewhere may expire its session.
         return state.tree().ephemeralCount(session) == 0

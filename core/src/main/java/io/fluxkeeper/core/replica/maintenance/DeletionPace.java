@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica.maintenance;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
+import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica.maintenance;
 
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
+import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.ZnodeTree.Expiry;
 import io.fluxkeeper.core.znode.ZnodePath;

@@ -7,7 +7,6 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
-import io.fluxkeeper.core.replica.fifo.FifoQueue;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.SubtreeSnapshot;
@@ -61,10 +60,15 @@ public final class ZooKeeperQueries {
     }
 
     /** @param strict whether a count omits what lies below unreadable znodes */
-    public static ServerReply answer(StateMachine state, FifoQueue queue, FifoRequest.LookUp lookUp, boolean strict) {
+    public static ServerReply answer(
+            StateMachine state,
+            SessionId session,
+            List<Identity> identities,
+            FifoRequest.LookUp lookUp,
+            boolean strict) {
         return switch (lookUp.subject()) {
-            case DESCENDANTS -> descendants(state, lookUp.path(), queue.identities, strict);
-            case EPHEMERALS -> ephemerals(state, queue.session(), lookUp.path());
+            case DESCENDANTS -> descendants(state, lookUp.path(), identities, strict);
+            case EPHEMERALS -> ephemerals(state, session, lookUp.path());
         };
     }
 

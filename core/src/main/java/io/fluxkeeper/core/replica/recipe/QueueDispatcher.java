@@ -11,8 +11,8 @@ import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.RequestDispatcher;
 import io.fluxkeeper.core.replica.context.InternalReplyHandle;
+import io.fluxkeeper.core.replica.context.Refusals;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -268,9 +268,9 @@ final class QueueDispatcher {
     }
 
     private void submit(Queue queue, ConsumerStream consumer, int count) {
-        Attachments.Attachment attachment = attachments.find(consumer.session);
-        if (attachment == null || attachment.connection != consumer.connection) {
-            streams.fail(consumer, RequestDispatcher.notAttached(context, consumer.session));
+        Attachments.Attachment attachment = attachments.findOn(consumer.session, consumer.connection);
+        if (attachment == null) {
+            streams.fail(consumer, Refusals.notAttached(context, consumer.session));
             return;
         }
         consumer.claiming += count;

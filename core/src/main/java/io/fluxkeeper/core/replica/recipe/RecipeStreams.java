@@ -12,7 +12,7 @@ import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.Refusals;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -115,7 +115,7 @@ public final class RecipeStreams implements ReplicaProcessor {
         SessionId session = request.owner();
         Attachments.Attachment attachment = attachments.find(session);
         if (attachment == null || attachment.connection != input.connection()) {
-            return RequestDispatcher.notAttached(context, session);
+            return Refusals.notAttached(context, session);
         }
         if (context.loadingSnapshot) {
             return Refused.of(applied, ErrorCode.NOT_SERVING, StallEvictor.LOADING);

@@ -121,4 +121,10 @@ public final class Attachments {
             byConnection.remove(attachment.connection);
         }
     }
+
+    /** Returns the session's attachment if it is on that connection; otherwise null. */
+    public @Nullable Attachment findOn(SessionId session, long connection) {
+        Attachment attachment = find(session);
+        return attachment != null && attachment.connection == connection ? attachment : null;
+    }
 }

@@ -6,15 +6,15 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.Refusals;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
 import io.fluxkeeper.core.replica.session.Attachments.Attachment;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.StateMachine;
@@ -163,7 +163,7 @@ public final class SessionProcessor implements ReplicaProcessor {
             Heartbeat heartbeat = counted.poll().heartbeat();
             boolean sessionEnded = context.state.session(heartbeat.session()) == null;
             ServerReply reply = sessionEnded
-                    ? RequestDispatcher.sessionExpired(applied, heartbeat.session())
+                    ? Refusals.sessionExpired(applied, heartbeat.session())
                     : new ServerReply.HeartbeatCounted(applied);
             context.output.reply(heartbeat.handle(), reply);
         }

@@ -11,14 +11,15 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.Refusals;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
+import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
+import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
 import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.Attachments.Attachment;
 import io.fluxkeeper.core.replica.session.SessionKeys;
@@ -396,7 +397,7 @@ public final class WriteProcessor implements ReplicaProcessor {
 
     /** Rejects the writes that were never submitted, so that their clients retry at another peer. */
     public void shutDown() {
-        rejectAll(s -> !s.wasEverSubmitted(), ErrorCode.SHUTTING_DOWN, RequestDispatcher.SHUTTING_DOWN);
+        rejectAll(s -> !s.wasEverSubmitted(), ErrorCode.SHUTTING_DOWN, Refusals.SHUTTING_DOWN);
     }
 
     /**

@@ -1,4 +1,4 @@
-/** The write path: validation and admission, forwarding to the leader, proposal, and the response. */
+/** The write path: validation and admission, forwarding to the leader, and the response. */
 @NullMarked
 package io.fluxkeeper.core.replica.write;
 

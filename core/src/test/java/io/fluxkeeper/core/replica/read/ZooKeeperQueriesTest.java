@@ -2,11 +2,11 @@ package io.fluxkeeper.core.replica.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
-import io.fluxkeeper.core.replica.fifo.FifoQueue;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -69,7 +69,8 @@ class ZooKeeperQueriesTest {
     private ServerReply count(String path) {
         return ZooKeeperQueries.answer(
                 harness.state,
-                new FifoQueue(1, (place, reply) -> {}),
+                SessionId.NONE,
+                List.of(),
                 new FifoRequest.LookUp(FifoRequest.Subject.DESCENDANTS, path),
                 true);
     }

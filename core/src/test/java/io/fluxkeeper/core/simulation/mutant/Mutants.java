@@ -196,11 +196,11 @@ public final class Mutants {
                             "session/SessionTable",
                             "if (stamp.cxid() > found.lastCxid() + 1) {",
                             "if (false) {")
-                    .and("replica/write/LeaderSequencer", "if (cxid > last + 1) {", "if (false) {"),
+                    .and("replica/sequencer/LeaderSequencer", "if (cxid > last + 1) {", "if (false) {"),
             Mutant.of(
                     "a write that is under way gets no second place",
                     "liveness",
-                    "replica/write/LeaderSequencer",
+                    "replica/sequencer/LeaderSequencer",
                     "\", got \" + cxid);\n            }\n",
                     "\", got \" + cxid);\n            }\n            if (cxid <= last && cxid > applied) {\n                return null;\n            }\n"),
             Mutant.of(
@@ -455,33 +455,33 @@ public final class Mutants {
             Mutant.of(
                             "the version is raised before every peer knows it",
                             UNKNOWN,
-                            "replica/maintenance/FeatureVersionGate",
+                            "replica/sequencer/FeatureVersionGate",
                             "            if (peer.supportedVersion == null) {",
                             "            if (false) {")
                     .and(
-                            "replica/maintenance/FeatureVersionGate",
+                            "replica/sequencer/FeatureVersionGate",
                             "            if (peer.supportedVersion < version) {",
                             "            if (false) {")
                     .and(
-                            "replica/maintenance/FeatureVersionGate",
+                            "replica/sequencer/FeatureVersionGate",
                             "        if (supportedVersion < needed) {",
                             "        if (false) {")
                     .and(
-                            "replica/maintenance/FeatureVersionGate",
+                            "replica/sequencer/FeatureVersionGate",
                             "            if (of.supportedVersion < version) {",
                             "            if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "who has the new version in its log is linked with a peer that does not know it",
                             UNKNOWN,
-                            "replica/maintenance/FeatureVersionGate",
+                            "replica/sequencer/FeatureVersionGate",
                             "        if (supportedVersion < needed) {",
                             "        if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "an older leader is given what it cannot read",
                             UNKNOWN,
-                            "replica/maintenance/FeatureVersionGate",
+                            "replica/sequencer/FeatureVersionGate",
                             "return !encoded.isNew() || ",
                             "return true || ")
                     .overAnUpgrade(),

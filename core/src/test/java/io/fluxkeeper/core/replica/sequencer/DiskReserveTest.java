@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.replica.write;
+package io.fluxkeeper.core.replica.sequencer;
 
 import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.replica.write;
+package io.fluxkeeper.core.replica.sequencer;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -7,7 +7,6 @@ import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.LogTime;
 import io.fluxkeeper.core.state.StateMachine;
@@ -115,7 +114,7 @@ public final class LeaderSequencer {
      * @return the rejection; null if the request was proposed. Also null if this leader is stepping down, in which case
      *     the request is left to the next leader
      */
-    @Nullable ProposalRejection submit(
+    public @Nullable ProposalRejection submit(
             SessionId session,
             long generation,
             long cxid,

@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.replica.maintenance;
+package io.fluxkeeper.core.replica.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

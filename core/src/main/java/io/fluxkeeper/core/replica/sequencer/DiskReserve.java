@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.replica.write;
+package io.fluxkeeper.core.replica.sequencer;
 
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.protocol.Operation;

@@ -1,10 +1,8 @@
-package io.fluxkeeper.core.replica.maintenance;
+package io.fluxkeeper.core.replica.context;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.znode.QuotaUse;

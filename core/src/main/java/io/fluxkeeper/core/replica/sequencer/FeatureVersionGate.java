@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.replica.maintenance;
+package io.fluxkeeper.core.replica.sequencer;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
@@ -7,10 +7,8 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.DurabilityGate;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
@@ -22,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +37,10 @@ public final class FeatureVersionGate {
     private record Linked(long link, int supportedVersion) {}
 
     private final ReplicaContext context;
+
+    /** Drops the unsent messages of a link. */
+    private final ObjLongConsumer<PeerId> dropUnsent;
+
     private final Map<PeerId, Linked> linked = new TreeMap<>();
 
     /** The semantics version required to read this peer's log and state. Never decreases. */
@@ -50,9 +53,10 @@ public final class FeatureVersionGate {
     private boolean bootstrapping;
 
     /** @param needed the semantics version required by the log and the state at startup */
-    public FeatureVersionGate(ReplicaContext context, int needed) {
+    public FeatureVersionGate(ReplicaContext context, int needed, ObjLongConsumer<PeerId> dropUnsent) {
         this.context = context;
         this.needed = needed;
+        this.dropUnsent = dropUnsent;
     }
 
     public int needed() {
@@ -107,31 +111,31 @@ public final class FeatureVersionGate {
     }
 
     /** Raises the required semantics version to that of a newly installed snapshot. */
-    public void stateReplaced(DurabilityGate gate, List<ReplicaEffect> effects) {
-        need(context.state.semanticsVersion(), gate, effects);
+    public void stateReplaced(List<ReplicaEffect> effects) {
+        need(context.state.semanticsVersion(), effects);
     }
 
     /**
      * Raises the required semantics version if this new journal record needs a higher version. Call before any message
      * about the record is sent, so that peers too old for the record are disconnected first.
      */
-    public void logged(DurableRecord record, DurabilityGate gate, List<ReplicaEffect> effects) {
+    public void logged(DurableRecord record, List<ReplicaEffect> effects) {
         byte[] payload = record instanceof DurableRecord.Append append
                 ? append.entry().payload()
                 : record instanceof DurableRecord.Accepted accepted ? accepted.payload() : null;
         if (payload != null && TransactionCodec.isNew(payload)) {
-            need(TransactionCodec.semanticsVersionOf(payload), gate, effects);
+            need(TransactionCodec.semanticsVersionOf(payload), effects);
         }
     }
 
-    private void need(int version, DurabilityGate gate, List<ReplicaEffect> effects) {
+    private void need(int version, List<ReplicaEffect> effects) {
         if (version <= needed) {
             return;
         }
         needed = version;
         linked.forEach((peer, of) -> {
             if (of.supportedVersion < version) {
-                gate.linkDown(peer, of.link); // also drops the unsent messages
+                dropUnsent.accept(peer, of.link);
                 effects.add(new ReplicaEffect.Disconnect(peer, of.link, tooOld(peer, of.supportedVersion)));
             }
         });
