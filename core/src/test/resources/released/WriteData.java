@@ -258,8 +258,9 @@ final class WriteData {
                         new RecipeOperation.Enqueue(queue, text("\"later\""), 1, RecipeOperation.DELAY_MILLIS_MAX, 9)))
                 .block(PATIENCE)
                 .zxid();
+        ZnodePath holder = lock.child(client.children(lock.value()).block(PATIENCE).names().get(0));
         client.multi(List.of(
-                        new RecipeOperation.Held(lock, token),
+                        new RecipeOperation.Held(holder, token),
                         new RecipeOperation.Add(ZnodePath.of(parent + "/counter"), -7L),
                         new RecipeOperation.Unlock(lock, token),
                         new RecipeOperation.Leave(queue, token, List.of())))

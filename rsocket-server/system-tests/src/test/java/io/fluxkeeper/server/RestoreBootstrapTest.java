@@ -142,7 +142,14 @@ class RestoreBootstrapTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"31d7d29, zab", "31d7d29, multi-paxos", "b5a95ff2, zab", "b5a95ff2, multi-paxos"})
+    @CsvSource({
+        "31d7d29, zab",
+        "31d7d29, multi-paxos",
+        "b5a95ff2, zab",
+        "b5a95ff2, multi-paxos",
+        "eeaf1c72, zab",
+        "eeaf1c72, multi-paxos"
+    })
     void aBackupOfAReleasedVersionRestores(String commit, String consensus) {
         try (LocalMachines machines = new LocalMachines(directory, consensus)) {
             machines.restore(2, 2, releasedBackup(commit, consensus));

@@ -1,8 +1,13 @@
 package io.fluxkeeper.server.released;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.PastTree;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.client.recipe.barrier.Latch;
 import io.fluxkeeper.client.recipe.config.Counter;
 import io.fluxkeeper.client.recipe.config.Setting;
@@ -14,18 +19,21 @@ import io.fluxkeeper.client.recipe.member.Services;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * State that programs leave in an ensemble for others to continue with: changed settings, containers, and recipe
- * znodes. {@code write-data} in core's resources creates it with a released version's classes, and records how that
+ * State that programs leave in an ensemble for others to continue with: changed settings, containers, recipe
+ * znodes and the past. {@code write-data} in core's resources creates it with a released version's classes, and records how that
  * version continues. This version must continue in the same way. Because it runs against both, this class may use only
  * the client's public API.
  */
@@ -33,7 +41,17 @@ import reactor.core.publisher.Mono;
 public final class Unfinished {
     /** The kinds of unfinished work, in the order in which to resume them. */
     public static final List<String> ALL = List.of(
-            "settings", "containers", "counter", "value", "latch", "permits", "service", "queue", "tasks", "failures");
+            "settings",
+            "containers",
+            "counter",
+            "value",
+            "latch",
+            "permits",
+            "service",
+            "queue",
+            "tasks",
+            "failures",
+            "past");
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -49,6 +67,7 @@ public final class Unfinished {
     private static final SharedQueue<String> FAILING = SharedQueue.of("/unfinished/failing", String.class);
     private static final String CONTAINER = "/unfinished/container";
     private static final String UNUSED = "/unfinished/unused";
+    private static final String PAST = "/unfinished/past";
 
     private Unfinished() {}
 
@@ -78,6 +97,44 @@ public final class Unfinished {
         worker.dispose();
         failOnce(client, FAILING.attempts(1), "dead letter");
         failOnce(client, FAILING, "awaits its retry");
+        leaveAnAccident(client);
+    }
+
+    /** Leaves enough replaced versions to seal blocks of the undo log, including blobs, and a purged subtree. */
+    private static void leaveAnAccident(FluxkeeperClient client) {
+        Flux.range(0, 200)
+                .concatMap(i -> client.createWithParents(
+                        PAST + "/deleted/" + i, "old ".repeat(i).getBytes(UTF_8)))
+                .blockLast(SOON);
+        client.multi(List.of(new RecipeOperation.Sequence(ZnodePath.of(PAST + "/deleted"), 1_000)))
+                .block(SOON);
+        client.create(PAST + "/secret", "leaked".getBytes(UTF_8)).block(SOON);
+        client.create(PAST + "/before", null).block(SOON);
+        client.deleteSubtree(PAST + "/deleted", true).block(SOON);
+        client.delete(PAST + "/secret").block(SOON);
+        client.admin().purge(PAST + "/secret").block(SOON);
+    }
+
+    /** Reverts the accident, and tries to read the purged secret. */
+    private static String past(FluxkeeperClient client) {
+        PastTree before =
+                client.asOf(client.exists(PAST + "/before").block(SOON).czxid());
+        before.previewRevert(PAST + "/deleted").flatMap(Revert::apply).block(SOON);
+        long restored = Flux.range(0, 200)
+                .filterWhen(i -> client.get(PAST + "/deleted/" + i)
+                        .map(znode -> new String(znode.data(), UTF_8).equals("old ".repeat(i))))
+                .count()
+                .block(SOON);
+        Object next = client.create(PAST + "/deleted/", null, CreateMode.PERSISTENT_SEQUENTIAL)
+                .block(SOON)
+                .path();
+        String secret = before.get(PAST + "/secret")
+                .map(znode -> "readable")
+                .onErrorResume(
+                        RefusedException.class,
+                        refused -> Mono.just(refused.code().name()))
+                .block(SOON);
+        return restored + " restored, next " + next + ", secret " + secret;
     }
 
     private static void failOnce(FluxkeeperClient client, SharedQueue<String> queue, String element) {
@@ -129,6 +186,7 @@ public final class Unfinished {
                 QUEUE.consume(client, 1, Mono::just).take(4).collectList().block(SOON);
             case "tasks" -> tasks(client);
             case "failures" -> failures(client);
+            case "past" -> past(client);
             default -> throw new IllegalArgumentException(what);
         };
         return what + " " + result;
