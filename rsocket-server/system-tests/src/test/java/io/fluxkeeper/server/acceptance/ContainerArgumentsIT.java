@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,11 +19,18 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Combines the Containerfile's ENTRYPOINT and CMD with arguments, as a container engine does. The launcher is replaced
  * by one that prints its arguments, because a real peer would listen on all interfaces.
  */
-class ContainerArgumentsIT extends Installation {
+class ContainerArgumentsIT {
     private static final String LISTEN = "--client 0.0.0.0:7400 --admin 0.0.0.0:7600";
+
+    @TempDir
+    static Path home;
+
+    @TempDir
+    Path directory;
 
     @BeforeAll
     static void replaceLauncher() throws IOException {
+        ReleaseArchive.unpack(home);
         Files.writeString(home.resolve("bin/fluxkeeper"), "#!/bin/sh\necho \"$@\"\n");
     }
 
@@ -80,7 +88,7 @@ class ContainerArgumentsIT extends Installation {
         ChildProcess.Result result = Launcher.command(
                         program, arguments.isEmpty() ? instruction("CMD") : List.of(arguments.split(" ")))
                 .directory(directory)
-                .run(DEADLINE);
+                .run(Installation.DEADLINE);
         assertThat(result.code()).as(result.output()).isZero();
         return result.output().strip().replace(directory.toRealPath().toString(), "/data");
     }

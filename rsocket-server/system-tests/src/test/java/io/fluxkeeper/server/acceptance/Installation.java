@@ -37,6 +37,7 @@ abstract class Installation {
     /** How long a test watches for something that must not happen. */
     static final Duration QUIET = Duration.ofMillis(1_500);
 
+    /** Shared by all test classes. A test that changes the installation must unpack its own. */
     static Path home;
 
     @TempDir
@@ -50,16 +51,9 @@ abstract class Installation {
     record Result(int code, String output) {}
 
     @BeforeAll
-    static void unpack(@TempDir Path folder) throws Exception {
-        try (Stream<Path> built = Files.list(Path.of("target"))) {
-            Path archive = built.filter(file -> file.getFileName().toString().matches("fluxkeeper-[0-9].*\\.tar\\.gz"))
-                    .findFirst()
-                    .orElseThrow();
-            ChildProcess.Result tar = Launcher.command("tar", "-xzf", archive, "--strip-components=1", "-C", folder)
-                    .run();
-            assertThat(tar.code()).as(tar.output()).isZero();
-        }
-        home = folder;
+    @Timeout(300)
+    static void install() throws IOException {
+        home = ReleaseArchive.shared();
     }
 
     @AfterEach
@@ -137,6 +131,7 @@ abstract class Installation {
     ChildProcess start(Path output, Object... command) {
         ChildProcess process = Launcher.command(command)
                 .withoutEnvironment("FLUXKEEPER_")
+                .environment("FLUXKEEPER_CACHE", "off")
                 .outputTo(output)
                 .start();
         processes.add(process);

@@ -37,7 +37,7 @@ final class LaunchedPeer {
     private final Path folder;
     private final Map<String, String> configuration = new LinkedHashMap<>();
     private final Map<String, String> variables = new LinkedHashMap<>();
-    private String jvmOptions = "-Xmx256m -XX:TieredStopAtLevel=1";
+    private String jvmOptions = "-Xmx256m -XX:TieredStopAtLevel=1 -Dfluxkeeper.skipWarmup=true";
     private int openFilesMax;
     private ChildProcess process;
     private ApiClient api;

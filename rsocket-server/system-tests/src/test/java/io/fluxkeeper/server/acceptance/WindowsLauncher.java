@@ -28,7 +28,7 @@ class WindowsLauncher extends Installation {
     @Test
     void aPeerIsBackedUpKilledAndRestored() throws IOException {
         wine("wineboot", "--init").run(COMMAND_TIMEOUT);
-        Files.move(home, directory.resolve("Program Files (x86)"));
+        ReleaseArchive.unpack(directory.resolve("Program Files (x86)"));
         String client = "127.0.0.1:" + port();
         String admin = "127.0.0.1:" + port();
         String flags = " --id=1 --client " + client + " --admin " + admin;
