@@ -103,14 +103,16 @@
     <module.name />
     <!-- When the classes named *Test run. A module whose tests all use sockets sets "integration-test". -->
     <test.phase>test</test.phase>
-    <!-- Extra JVM arguments that a module can set for its unit tests. -->
-    <test.unitArgLine />
+    <!-- Extra JVM arguments for the unit tests, most of which finish before the C2 compiler pays off. -->
+    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <!-- AllowRedefinitionToAddDeleteMethods lets BlockHound instrument the JDK. JVM messages go to standard error,
          because a test JVM uses standard output to communicate with Maven. -->
-    <test.argLine>-XX:+AllowRedefinitionToAddDeleteMethods -XX:+DisplayVMOutputToStderr -Xshare:off -Xmx${test.heap} -XX:+UseParallelGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.argLine>
+    <test.argLine>-XX:+AllowRedefinitionToAddDeleteMethods -XX:+DisplayVMOutputToStderr -Xshare:off -Xmx${test.heap} -XX:+UseParallelGC -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Dio.netty.leakDetection.targetRecords=${test.leakRecords} -Dio.netty.leakDetection.trackClose=false</test.argLine>
     <test.heap>768m</test.heap>
-    <!-- Tracks every Netty buffer, with a stack trace for each retain and release. Use "disabled" for timing runs. -->
+    <!-- Tracks every Netty buffer, with the stack trace of its allocation. Use "disabled" for timing runs. -->
     <test.leakDetection>paranoid</test.leakDetection>
+    <!-- To find the cause of a leak, set this to 4: the report then also shows the last calls of retain and release. -->
+    <test.leakRecords>0</test.leakRecords>
     <!-- -DskipTests also skips the integration tests; -DskipITs skips only the integration tests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>

@@ -16,8 +16,7 @@
     <module.name>io.fluxkeeper.core</module.name>
     <javadoc.api>**/Algorithm.java,**/Membership.java,**/Role.java</javadoc.api>
     <test.forks>2</test.forks>
-    <!-- The unit tests finish before the optimizing compiler pays off, but the simulation needs it. -->
-    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
+    <!-- The simulation runs long enough for the optimizing compiler to pay off. -->
     <test.tiers>4</test.tiers>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>

@@ -17,7 +17,6 @@
     <javadoc.api>**/client/*.java,**/recipe/*.java,**/barrier/*.java,**/config/*.java,**/leader/*.java,**/lock/*.java,**/member/*.java,**/partition/*.java,**/queue/*.java,**/task/*.java</javadoc.api>
     <!-- Unit tests here run without the C2 compiler, which would cost a third more CPU time than it saves. Only
          simulations and password hashing benefit from it. -->
-    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <test.forks>2</test.forks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>

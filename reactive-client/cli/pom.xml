@@ -19,7 +19,6 @@
     <!-- Earlier releases built the jar at this path, and scripts rely on it. -->
     <shade.jarName>../../target/fluxkeeper-cli.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.client.cli.Main</shade.mainClass>
-    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <test.forks>2</test.forks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>

@@ -16,7 +16,6 @@
   <properties>
     <module.name>io.fluxkeeper.link</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 

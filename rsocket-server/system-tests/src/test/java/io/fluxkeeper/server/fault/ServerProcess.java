@@ -125,6 +125,7 @@ final class ServerProcess {
             whole.addAll(launcher.size() + 1, classOptions());
             if (TIERS.endsWith("=1") && !usesShippedOptions && classes == null) {
                 whole.add(launcher.size() + 1, "-Dfluxkeeper.skipWarmup=true"); // only timed runs gain from it
+                whole.add(launcher.size() + 1, "-XX:+UseSerialGC"); // as the launcher chooses for such a heap
             }
             if (usesShippedOptions) {
                 whole.addAll(launcher.size() + 1, shippedOptions());
