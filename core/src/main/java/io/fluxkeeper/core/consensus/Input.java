@@ -6,6 +6,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ public sealed interface Input {
         void onLinkDown(LinkDown down);
 
         void onDuplicateId(DuplicateId duplicate);
+
+        void onExcluded(Excluded excluded);
 
         void onReceived(Received received);
 
@@ -104,6 +107,19 @@ public sealed interface Input {
         @Override
         public void handledBy(Handler handler) {
             handler.onDuplicateId(this);
+        }
+    }
+
+    /**
+     * A peer of this ensemble has rejected a link, because it has removed this peer or is linked with its replacement.
+     *
+     * @param voters the rejecting peer's committed configuration
+     * @param peers the peers that it knows; they include this peer's id if another process has that id
+     */
+    record Excluded(PeerId by, VoterSet voters, SortedSet<PeerId> peers) implements Input {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onExcluded(this);
         }
     }
 

@@ -68,6 +68,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      */
     private boolean suspended;
 
+    /** The last reported configuration in which another process had this peer's id. */
+    private @Nullable VoterSet replacedIn;
+
     private Effects effects = NO_EFFECTS;
     private long now;
     private long snapshotProgressAt;
@@ -125,6 +128,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     final void tick() {
         now++;
         ensemble.foreign().tick();
+        if (isMembershipDurable()) {
+            voterTracker.publish();
+        }
         log().begin(effects, now);
     }
 
@@ -227,6 +233,42 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         if (duplicateIdGuard.onReport(duplicate.by(), serves, now)) {
             startElection(duplicate.why() + "; stop one of the two processes. Until then, this process does not vote");
         }
+    }
+
+    /** Stops a majority that returns after an unsafe recovery, which would otherwise serve as a second ensemble. */
+    final void onExcluded(Input.Excluded excluded) {
+        if (linkTo(excluded.by()) != 0) {
+            return; // the link has come up since the rejection
+        }
+        if (!excluded.peers().contains(self())) {
+            if (voterTracker.onRemoved(excluded.voters(), excluded.peers(), this)) {
+                startElection(supersededNote(excluded.voters().peers()));
+            }
+        } else if (voterTracker.isOlderThan(excluded.voters())) {
+            replacedIn = excluded.voters();
+            if (duplicateIdGuard.onReport(excluded.by(), false, now)) {
+                startElection("");
+            }
+        }
+    }
+
+    /** A message for the operator if this peer is no longer a member; otherwise empty. */
+    final String removedNote() {
+        if (replacedIn != null && duplicateIdGuard.isActive(now) && voterTracker.isOlderThan(replacedIn)) {
+            return supersededNote(replacedIn.peers());
+        }
+        boolean superseded = voterTracker.committedIn() > promised()
+                && bootstrap.isVoter()
+                && !voterTracker.isVoter(self())
+                && ensemble.voters().contains(self())
+                && !recovery.isAccepted();
+        return superseded ? supersededNote(voterTracker.quorum().voters()) : voterTracker.removedNote();
+    }
+
+    private static String supersededNote(Set<PeerId> voters) {
+        return "the ensemble has continued without this peer, with the voters " + voters
+                + ". This peer keeps its data and has stopped serving. To rejoin, empty its data directory and add it"
+                + " again. To continue with its data instead, stop those voters and start it once with --accept-loss";
     }
 
     /** Whether this peer takes part in elections. */

@@ -263,7 +263,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     private String whyNotServing(R present) {
-        String gone = peer.voterTracker.removedNote();
+        String gone = peer.removedNote();
         String known = gone.isEmpty() ? present.whyNotServing() : gone;
         String unsafeRecovery = peer.recoveryNote();
         String reason = !known.isEmpty() ? known : !unsafeRecovery.isEmpty() ? unsafeRecovery : note;
@@ -396,6 +396,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         @Override
         public void onDuplicateId(Input.DuplicateId duplicate) {
             peer.onDuplicateId(duplicate);
+        }
+
+        @Override
+        public void onExcluded(Input.Excluded excluded) {
+            peer.onExcluded(excluded);
         }
 
         @Override

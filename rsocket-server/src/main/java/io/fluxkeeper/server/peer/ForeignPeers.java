@@ -3,6 +3,7 @@ package io.fluxkeeper.server.peer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.Quorum;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -10,6 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the configured peers whose ensemble id differs from the id in this peer's data directory. If only one peer
@@ -25,6 +28,7 @@ public final class ForeignPeers {
 
     private final PeerId self;
     private final LongSupplier ensembleId;
+    private final Supplier<@Nullable VoterSet> voters;
     private final Consumer<String> whenOutvoted;
     /** The last foreign ensemble id that each peer reported. A peer's entry is removed when its link comes up. */
     private final SortedMap<PeerId, Long> ensembles = new TreeMap<>();
@@ -43,12 +47,21 @@ public final class ForeignPeers {
         this.self = ensemble.self();
         this.quorum = ensemble.quorum();
         this.ensembleId = ensembleId;
+        this.voters = ensemble::reportedVoters;
         this.whenOutvoted = whenOutvoted;
     }
 
     /** This peer's ensemble id, or 0 if it has none yet. */
     long ensembleId() {
         return ensembleId.getAsLong();
+    }
+
+    /** Returns the {@link ExclusionNotice} for a rejected caller; empty unless it is of this ensemble and meant this peer. */
+    synchronized String noticeFor(PeerHandshake caller) {
+        VoterSet committed = voters.get();
+        return committed == null || caller.ensembleId() != ensembleId() || caller.target() != self.value()
+                ? ""
+                : ExclusionNotice.format(committed, quorum.voters());
     }
 
     /** Records that a configured peer has reported an ensemble id that differs from ours. */

@@ -31,6 +31,9 @@ import reactor.netty.resources.LoopResources;
 /**
  * Connects to one peer with a smaller id, and reconnects for as long as this process runs. Its timers, attempts and
  * links all run on one event loop.
+ *
+ * <p>A peer with a larger id dials this one, unless it has removed it. So while there is no link with such a peer, the
+ * dialler probes it: the call is always rejected, but the rejection may end with an {@link ExclusionNotice}.
  */
 final class PeerDialer {
     private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
@@ -40,6 +43,8 @@ final class PeerDialer {
      * log.
      */
     private static final int WARNINGS_PER_MINUTE = 20;
+
+    private static final long PROBE_INTERVAL_MILLIS = 2_000;
 
     private final PeerLinksConfig config;
     private final ForeignPeers foreign;
@@ -108,8 +113,22 @@ final class PeerDialer {
         });
     }
 
+    private boolean onlyProbes() {
+        return slot.peer().compareTo(config.self()) > 0;
+    }
+
+    private void probeLater() {
+        retry = loop.schedule(this::attempt, PROBE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     private void attempt() {
-        slot.metrics().dialled();
+        if (!onlyProbes()) {
+            slot.metrics().dialled();
+        } else if (slot.current() != null || foreign.ensembleId() == 0) {
+            attempts = 0;
+            probeLater();
+            return;
+        }
         refusedByHost = false;
         answered = false;
         PeerLink next = new PeerLink(shared, slot, loop, 0, "", this::closed);
@@ -183,6 +202,11 @@ final class PeerDialer {
             deadline.cancel(false);
         }
         if (stopped) {
+            return;
+        }
+        slot.reportExclusion(reason);
+        if (onlyProbes()) {
+            probeLater();
             return;
         }
         if (wasUp) {

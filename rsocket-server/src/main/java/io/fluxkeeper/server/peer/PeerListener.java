@@ -133,12 +133,10 @@ final class PeerListener {
             String refusal = handshake.rejectionReason(config.self(), remotePeers.peers(), config.consensus());
             PeerSlot slot = refusal == null ? remotePeers.slot(new PeerId(handshake.peer())) : null;
             if (slot == null) {
-                if (reportClaim(handshake, connection.channel()) && handshake.isForeign(foreign.ensembleId())) {
-                    refusal = handshake.foreignEnsembleRejection(foreign.ensembleId());
-                }
-                return reject(
-                        handshake.peer(),
-                        refusal == null ? "peer " + handshake.peer() + " has been removed from the ensemble" : refusal);
+                return rejectUnexpected(
+                        handshake,
+                        refusal == null ? "peer " + handshake.peer() + " has been removed from the ensemble" : refusal,
+                        connection.channel());
             }
             refusal = rejectionReason(setup, handshake, slot);
             if (refusal == null) {
@@ -163,6 +161,19 @@ final class PeerListener {
         }
     }
 
+    /** Rejects a caller that must not dial this peer. A member with a smaller id is only asking whether it is still one. */
+    private Mono<RSocket> rejectUnexpected(PeerHandshake caller, String reason, Channel channel) {
+        if (reportClaim(caller, channel) && caller.isForeign(foreign.ensembleId())) {
+            return reject(caller.peer(), caller.foreignEnsembleRejection(foreign.ensembleId()));
+        }
+        PeerSlot member = caller.peer() < 1 ? null : remotePeers.slot(new PeerId(caller.peer()));
+        boolean excluded = member == null || member.current() != null;
+        String message = excluded ? reason + foreign.noticeFor(caller) : reason;
+        return member != null && caller.peer() < caller.target()
+                ? Mono.error(new RejectedSetupException(message))
+                : reject(caller.peer(), message);
+    }
+
     private @Nullable String rejectionReason(ConnectionSetupPayload setup, PeerHandshake handshake, PeerSlot slot) {
         String refusal = shared.versions().rejectionReason(handshake.peer(), PeerVersions.of(setup));
         if (refusal != null) {
@@ -182,7 +193,7 @@ final class PeerListener {
         if (current != null && current.incarnation() != handshake.incarnation()) {
             // Another process with the caller's id is still linked. If that process has died, its link will go down
             // shortly, and the caller's retry will then succeed.
-            return handshake.duplicateProcessRejection(current.remote());
+            return handshake.duplicateProcessRejection(current.remote()) + foreign.noticeFor(handshake);
         }
         return null;
     }

@@ -115,6 +115,14 @@ final class PeerSlot {
         mailbox.internal(new ReplicaInput.Consensus(new Input.DuplicateId(peer, why)));
     }
 
+    /** Passes on the notice in a rejection, if it has one. A full mailbox drops it, but the next attempt repeats it. */
+    void reportExclusion(String rejection) {
+        Input.Excluded excluded = ExclusionNotice.parse(peer, rejection);
+        if (excluded != null) {
+            boolean unused = mailbox.live(new ReplicaInput.Consensus(excluded));
+        }
+    }
+
     /** Reports that the other peer belongs to a different ensemble. */
     void reportForeignEnsemble(long ensembleId) {
         // The mailbox may drop this report when full. The report is repeated on the next connection attempt.

@@ -22,8 +22,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The changing set of peers that this peer keeps links to. Each has a {@link PeerSlot}, and each peer with a smaller id
- * also has a {@link PeerDialer}. Updated by the replica thread, which never blocks here, and read by event loops.
+ * The changing set of peers that this peer keeps links to. Each has a {@link PeerSlot} and a
+ * {@link PeerDialer}. Updated by the replica thread, which never blocks here, and read by event loops.
  */
 final class RemotePeers {
     private static final Logger log = LoggerFactory.getLogger(RemotePeers.class);
@@ -160,14 +160,10 @@ final class RemotePeers {
         remotePeers.put(peer, new RemotePeer(slot, own));
     }
 
-    /** Starts dialling the peer if its id is smaller than ours. Peers with larger ids dial this peer. */
     private void dial(PeerId peer) {
         RemotePeer remotePeer = remotePeers.get(peer);
-        if (started
-                && remotePeer != null
-                && remotePeer.dialer == null
-                && peer.compareTo(config.self()) < 0
-                && addresses.containsKey(peer)) {
+        if (started && remotePeer != null && remotePeer.dialer == null && addresses.containsKey(peer)) {
+
             PeerDialer dialer = new PeerDialer(config, addresses, foreign, remotePeer.slot, shared, loops, names);
             remotePeer.dialer = dialer;
             dialer.start();

@@ -124,6 +124,9 @@ public final class PeerAssembly implements PeerComponents {
     /** The memory budget for watches, shared by the replica and the client port. Set when the replica is opened. */
     private @Nullable WatchBudget watchBudget;
 
+    /** The replica's view of the members; set when the replica is opened. */
+    private @Nullable Ensemble members;
+
     /** Whether the recovered state had a member list at startup; set when the replica is opened. */
     private boolean hasMemberList;
     /** The data directory, as used for repairs; set when the replica is opened. */
@@ -168,6 +171,7 @@ public final class PeerAssembly implements PeerComponents {
         config.ensemble().forEach((id, address) -> addresses.put(id, address.toString()));
         Ensemble ensemble = new Ensemble(config.id(), config.ensemble().keySet(), addresses);
         requirePeerPort(config, recovered);
+        members = ensemble;
         hasMemberList = recovered.log().memory().hasMemberList();
         if (delaysBootstrap && config.isAlone() && hasPeerPort(config)) {
             ensemble.foreign().delayBootstrap(config.timing().ticksOf(BOOTSTRAP_DELAY));
@@ -440,7 +444,7 @@ public final class PeerAssembly implements PeerComponents {
                 HostsFile.ofSystem(),
                 tls);
         ForeignPeers foreign = new ForeignPeers(
-                linksConfig.ensemble(),
+                Objects.requireNonNull(members, "the replica must be opened first"),
                 host.ensembleId(),
                 why -> host.misplaced().accept(new StartException("The data directory " + config.data() + " " + why)));
         RepairDirectory opened = Objects.requireNonNull(directory, "the replica must be opened first");

@@ -20,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,6 +39,7 @@ final class LocalMachines implements AutoCloseable {
     private final List<Integer> ports = TestPorts.take(2 * COUNT);
     private final Map<Integer, FluxkeeperServer> running = new TreeMap<>();
     private final HttpClient http = HttpClient.newHttpClient();
+    private final Map<ConfigKey<?>, String> common = new HashMap<>();
     private final Path directory;
     private final String consensus;
 
@@ -62,9 +64,16 @@ final class LocalMachines implements AutoCloseable {
         return directory.resolve("machine-" + machine);
     }
 
+    /** Sets a key for all peers that start from now on. */
+    LocalMachines withAll(ConfigKey<?> key, String value) {
+        common.put(key, value);
+        return this;
+    }
+
     private ConfigText config(int machine, int id) {
-        return new ConfigText()
-                .set(ConfigKey.ID, Integer.toString(id))
+        ConfigText config = new ConfigText();
+        common.forEach(config::set);
+        return config.set(ConfigKey.ID, Integer.toString(id))
                 .set(ConfigKey.CONSENSUS, consensus)
                 .set(ConfigKey.DATA, data(machine).toString());
     }

@@ -25,6 +25,8 @@ public final class Ensemble {
     private boolean atListedAddress = true;
     private final ForeignContacts foreign = new ForeignContacts();
 
+    private volatile @Nullable VoterSet reportedVoters;
+
     /**
      * Creates an ensemble whose peers have no known addresses.
      *
@@ -163,5 +165,14 @@ public final class Ensemble {
      */
     public Quorum quorum() {
         return quorum;
+    }
+
+    /** The committed configuration that the host reports to peers that it rejects; null if there is none. Thread-safe. */
+    public @Nullable VoterSet reportedVoters() {
+        return reportedVoters;
+    }
+
+    void reportVoters(@Nullable VoterSet voters) {
+        reportedVoters = voters;
     }
 }

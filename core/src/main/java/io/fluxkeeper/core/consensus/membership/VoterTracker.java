@@ -209,6 +209,47 @@ public final class VoterTracker {
         change(next, callbacks);
     }
 
+    /**
+     * Lets the host report the committed configuration, which must be durable. Only the peer that has forced a
+     * configuration reports it, because the others may not know that it has been overruled.
+     */
+    public void publish() {
+        VoterSet committed =
+                persisted.members() == null ? null : persisted.members().committed();
+        ensemble.reportVoters(
+                committed == null || committed.isForced() && !committed.peers().contains(ensemble.self())
+                        ? null
+                        : committed);
+    }
+
+    /** The epoch or ballot of the committed configuration; 0 if there is none. */
+    public long committedIn() {
+        JointConfig ours = persisted.members();
+        return ours == null ? 0 : ours.committed().leadership();
+    }
+
+    public boolean isOlderThan(VoterSet other) {
+        JointConfig ours = persisted.members();
+        return ours != null && other.isNewerThan(ours.committed());
+    }
+
+    /**
+     * Adopts the newer configuration of a peer that has removed this one, and returns whether it did. A forced
+     * configuration is left to {@link ForcedConfigResolver} while its peer still accepts links from a quorum of ours.
+     * Otherwise the operator has confirmed it by removing that quorum, so it counts as committed.
+     *
+     * @param theirPeers the peers that the other peer accepts links from, and that peer itself
+     */
+    public boolean onRemoved(VoterSet theirs, Set<PeerId> theirPeers, Callbacks callbacks) {
+        if (!isOlderThan(theirs)
+                || theirs.peers().contains(ensemble.self())
+                || theirs.isForced() && quorum.isReachedBy(theirPeers)) {
+            return false;
+        }
+        commitConfig(new VoterSet(theirs.leadership(), Math.max(0, theirs.number()), theirs.peers()), callbacks);
+        return true;
+    }
+
     public void linkDown(PeerId peer) {
         received.remove(peer);
     }

@@ -160,7 +160,8 @@ final class ZabPeer extends LinkedPeer {
 
     @Override
     protected long promiseFarAhead() {
-        long epoch = Math.max(epochSeen, log.acceptedEpoch()) + RECOVERY_EPOCH_GAP;
+        long epoch =
+                Math.max(Math.max(epochSeen, log.acceptedEpoch()), voterTracker.committedIn()) + RECOVERY_EPOCH_GAP;
         sawEpoch(epoch);
         log.promise(epoch);
         return epoch;

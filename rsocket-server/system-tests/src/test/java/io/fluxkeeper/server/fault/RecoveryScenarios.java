@@ -434,7 +434,7 @@ class RecoveryScenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void aRemovedMajorityThatReturnsIsReported(String algorithm) throws Exception {
+    void aRemovedMajorityThatReturnsDoesNotServe(String algorithm) throws Exception {
         startThree(algorithm);
         stop(1, 2, 3);
         commonFlags = List.of("--accept-loss");
@@ -447,10 +447,10 @@ class RecoveryScenarios {
         start(2, 1, 2, 3);
         start(3, 1, 2, 3);
 
-        awaitServing(2, 3);
+        awaitRefusal(2, "the ensemble has continued without this peer");
+        awaitRefusal(3, "the ensemble has continued without this peer");
         await("the warning").until(() -> get(2, "/readyz").body().contains("do not count this peer as a member"));
-        String bothSides = peers.get(1).clientAddress + "," + peers.get(2).clientAddress;
-        assertThat(new CommandLines(bothSides).run("status").err()).contains("different leaders");
+        awaitServing(1);
     }
 
     // Setup

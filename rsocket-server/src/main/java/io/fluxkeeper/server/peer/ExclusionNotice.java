@@ -1,0 +1,50 @@
+package io.fluxkeeper.server.peer;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of a rejection message, which tells a removed or replaced peer how the ensemble has continued. It is text,
+ * because the rejection of an RSocket SETUP can carry nothing else. Earlier releases only log it.
+ */
+final class ExclusionNotice {
+    private static final String IDS = "\\[([0-9, ]{1,1300})]";
+    private static final Pattern NOTICE = Pattern.compile(
+            "; configuration (\\d{1,18})\\.(-?\\d{1,9}) has the voters " + IDS + " of the peers " + IDS + "$");
+
+    private ExclusionNotice() {}
+
+    static String format(VoterSet voters, SortedSet<PeerId> peers) {
+        return "; configuration " + voters.leadership() + "." + voters.number() + " has the voters " + voters.peers()
+                + " of the peers " + peers;
+    }
+
+    /** Returns null unless the rejection ends with a valid notice. */
+    static Input.@Nullable Excluded parse(PeerId from, String rejection) {
+        Matcher notice = NOTICE.matcher(rejection);
+        if (!notice.find()) {
+            return null;
+        }
+        try {
+            VoterSet voters = new VoterSet(
+                    Long.parseLong(notice.group(1)), Integer.parseInt(notice.group(2)), ids(notice.group(3)));
+            return new Input.Excluded(from, voters, ids(notice.group(4)));
+        } catch (IllegalArgumentException invalidId) {
+            return null;
+        }
+    }
+
+    private static SortedSet<PeerId> ids(String list) {
+        SortedSet<PeerId> ids = new TreeSet<>();
+        for (String id : list.split(", ", -1)) {
+            ids.add(new PeerId(Integer.parseInt(id)));
+        }
+        return ids;
+    }
+}

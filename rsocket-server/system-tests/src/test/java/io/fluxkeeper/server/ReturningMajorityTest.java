@@ -1,0 +1,127 @@
+package io.fluxkeeper.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.server.config.ConfigKey;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A lost majority returns with its old data, after a survivor has continued with {@code --accept-loss}. */
+@Tag("slow")
+@Timeout(240)
+class ReturningMajorityTest {
+    private static final String SUPERSEDED = "the ensemble has continued without this peer";
+
+    @TempDir
+    private Path directory;
+
+    /** Nobody at the old site dials the observer, because it has the largest id. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void theOldSiteStopsForGoodAndKeepsItsData(String consensus) {
+        try (LocalMachines machines = impatient(consensus)) {
+            startThree(machines);
+            machines.start(4, 1, 2, 3, 4);
+            changeMembers(machines, 1, Map.of(4, machines.address(4) + ":observer"));
+            assertThat(machines.names(4)).containsExactly("both");
+            machines.stop(4);
+            machines.create(1, "/old");
+            machines.stop(1, 2, 3);
+            machines.start(4, ConfigKey.ACCEPT_LOSS, "true", 1, 2, 3, 4);
+            changeMembers(machines, 4, Map.of(1, "none", 2, "none", 3, "none", 4, machines.address(4) + ":voter"));
+
+            machines.startAll(1, 2, 3);
+
+            awaitSuperseded(machines, 1, 2, 3);
+            machines.create(4, "/new");
+            assertThat(machines.names(4)).containsExactly("both", "new");
+
+            machines.stop(1, 2, 3, 4);
+            machines.startAll(1, 2, 3);
+            awaitSuperseded(machines, 1, 2, 3);
+
+            machines.start(1, ConfigKey.ACCEPT_LOSS, "true", 1, 2, 3);
+            machines.awaitServing(1, 2, 3);
+            assertThat(machines.names(2)).containsExactly("both", "old");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zab, 1", "multi-paxos, 3"})
+    void aMajorityThatAlreadyServesStopsWhenItMeetsTheSurvivor(String consensus, int survivor) {
+        try (LocalMachines machines = impatient(consensus)) {
+            int[] alone = new int[survivor];
+            alone[survivor - 1] = survivor;
+            int other = 4 - survivor;
+            startThree(machines);
+            machines.stop(1, 2, 3);
+            machines.start(survivor, ConfigKey.ACCEPT_LOSS, "true", alone);
+            machines.create(survivor, "/new");
+            machines.stop(survivor);
+            machines.start(2, 1, 2, 3);
+            machines.start(other, 1, 2, 3);
+            machines.awaitServing(2, other);
+
+            machines.start(survivor, alone);
+
+            awaitSuperseded(machines, 2, other);
+            assertThat(machines.names(survivor)).contains("new");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void peersWhoseIdsWereGivenToNewMachinesStop(String consensus) {
+        try (LocalMachines machines = impatient(consensus)) {
+            startThree(machines);
+            machines.stop(1, 2, 3);
+            machines.start(3, ConfigKey.ACCEPT_LOSS, "true", 4, 5, 3);
+            machines.awaitServing(3);
+            machines.start(1, 4, 5, 3);
+            machines.start(2, 4, 5, 3);
+            machines.awaitServing(4, 5);
+
+            machines.start(1, 1, 2, 3);
+            machines.start(2, 1, 2, 3);
+
+            awaitSuperseded(machines, 1, 2);
+            machines.create(4, "/new");
+            assertThat(machines.names(5)).contains("new");
+            assertThat(List.of(1, 2))
+                    .noneMatch(old -> machines.peer(old).status().serving());
+        }
+    }
+
+    /** An unsafe recovery waits for ten times {@code initTicks}, which is four seconds here. */
+    private LocalMachines impatient(String consensus) {
+        return new LocalMachines(directory, consensus)
+                .withAll(ConfigKey.TICK_TIME, "10ms")
+                .withAll(ConfigKey.SYNC_TICKS, "40")
+                .withAll(ConfigKey.INIT_TICKS, "40")
+                .withAll(ConfigKey.DISK_STALL_TICKS, "300");
+    }
+
+    private static void startThree(LocalMachines machines) {
+        machines.startAll(1, 2, 3);
+        machines.awaitServing(1, 2, 3);
+        machines.create(1, "/both");
+    }
+
+    private static void changeMembers(LocalMachines machines, int machine, Map<Integer, String> changes) {
+        machines.awaitServing(machine);
+        machines.ask(machine, client -> client.admin().members().change(changes));
+    }
+
+    private static void awaitSuperseded(LocalMachines machines, int... old) {
+        for (int machine : old) {
+            machines.awaitRefusal(machine, SUPERSEDED);
+        }
+    }
+}
