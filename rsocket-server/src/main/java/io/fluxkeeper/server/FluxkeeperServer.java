@@ -140,6 +140,7 @@ public final class FluxkeeperServer {
         private @Nullable ObservationRegistry observations;
         private Supplier<PeerComponents> parts = PeerAssembly::new;
         private Runnable onHeapExhausted = () -> {};
+        private boolean waitsForSpace;
 
         private Builder() {}
 
@@ -200,6 +201,12 @@ public final class FluxkeeperServer {
             return this;
         }
 
+        /** Makes {@link #start} wait while the disk is full, instead of failing. */
+        Builder waitingForSpace() {
+            waitsForSpace = true;
+            return this;
+        }
+
         /**
          * Starts a new peer for each subscription. Completes when the peer listens; use {@link FluxkeeperServer#ready}
          * to wait until it serves. Fails with {@link io.fluxkeeper.server.config.ConfigException} or
@@ -233,7 +240,8 @@ public final class FluxkeeperServer {
                 if (resolvedConfig == null) {
                     resolvedConfig = ServerConfig.of(withDefaults(temporary));
                 }
-                started.complete(new FluxkeeperServer(new PeerSupervisor(peersOf(resolvedConfig)), temporary));
+                started.complete(
+                        new FluxkeeperServer(new PeerSupervisor(peersOf(resolvedConfig), waitsForSpace), temporary));
             } catch (Exception | Error failure) {
                 try {
                     if (temporary != null) {

@@ -195,6 +195,7 @@ public final class Main {
                     .config(config)
                     .parts(parts)
                     .onHeapExhausted(process::onHeapExhausted)
+                    .waitingForSpace()
                     .start()
                     .block();
         } catch (ConfigException invalid) {

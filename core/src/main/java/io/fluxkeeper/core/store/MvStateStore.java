@@ -491,6 +491,10 @@ final class MvStateStore implements StateStore {
         if (cause instanceof IOException already) {
             return already;
         }
+        if (cause instanceof MVStoreException known && known.getErrorCode() == DataUtils.ERROR_WRITING_FAILED) {
+            // Opening a file also writes to it, and a full disk is not damage.
+            return new IOException("cannot write to " + file + ": " + known.getMessage(), known);
+        }
         // Strip the file object and the version number that MVStore appends to its messages.
         String reason =
                 String.valueOf(cause.getMessage()).replaceAll("(:? (file )?io\\.fluxkeeper\\.\\S+)| \\[[\\d./]+]$", "");

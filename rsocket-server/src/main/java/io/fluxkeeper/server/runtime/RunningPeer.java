@@ -5,6 +5,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.repair.RepairPolicy;
 import io.fluxkeeper.core.repair.RepairResult;
@@ -139,10 +140,12 @@ public final class RunningPeer implements ReplicaListener {
     /**
      * Starts the peer, and blocks until it listens, so it must not run on an event loop. On failure, closes everything
      * that it has opened.
+     *
+     * @param space the wait for disk space, during which the admin port answers probes; null to start at once
      */
-    void start() throws Exception {
+    void start(@Nullable DiskSpaceWait space) throws Exception {
         try {
-            open();
+            open(space);
         } catch (Exception | Error startFailure) {
             ending.set(true);
             try {
@@ -155,7 +158,7 @@ public final class RunningPeer implements ReplicaListener {
         }
     }
 
-    private void open() throws Exception {
+    private void open(@Nullable DiskSpaceWait space) throws Exception {
         HostPort adminAddress = null;
         if (metrics != null) {
             closeLater(crash -> run(metrics));
@@ -164,6 +167,11 @@ public final class RunningPeer implements ReplicaListener {
             adminAddress = admin.address();
         }
         closeLater(crash -> run(meters));
+        if (space != null) {
+            healthState.changed(false, DiskSpaceWait.note(config));
+            space.await();
+            healthState.changed(false, "the peer is starting");
+        }
         PeerComponents.Opened opened = parts.open(config);
         closeLater(crash -> run(opened.lock()));
         closeLater(crash -> run(opened.values()));
@@ -348,10 +356,17 @@ public final class RunningPeer implements ReplicaListener {
             onHeapExhausted.run();
         }
         Throwable unwrapped = cause instanceof UncheckedIOException wrapper ? wrapper.getCause() : cause;
-        if (unwrapped instanceof DamagedStateException && parts.isReplicated()) {
+        if (DiskSpaceWait.isOutOfSpace(cause, config)) {
+            // Nobody knows how much of the write reached the disk, so the peer recovers as after a crash.
+            PeerFailedException why = new PeerFailedException(part, cause);
+            LOG.error("peer {} stops until there is disk space: {}", config.id(), why.getMessage());
+            failure = why;
+            restart = new Restart(null, true);
+            end(true);
+        } else if (unwrapped instanceof DamagedStateException && parts.isReplicated()) {
             // The state in memory is missing or damaged too, or the store would have repaired itself.
             LOG.error("peer {}: Restarting to repair the state file: {}", config.id(), unwrapped.getMessage());
-            restart = restart == null ? new Restart(null) : restart;
+            restart = restart == null ? new Restart(null, false) : restart;
             end(true);
         } else {
             failed(new PeerFailedException(part, cause));
@@ -374,6 +389,11 @@ public final class RunningPeer implements ReplicaListener {
 
     /** Completes {@link #terminated}, exceptionally if a component failed before or during the stop. */
     private void closed() {
+        Restart next = restart;
+        if (next != null && next.outOfSpace()) {
+            status = status.with(new Effect.Status(
+                    Role.LOOKING, status.membership(), status.epoch(), null, 0, false, DiskSpaceWait.note(config)));
+        }
         RuntimeException why = failure;
         if (why == null) {
             terminated.complete(null);
@@ -596,8 +616,9 @@ public final class RunningPeer implements ReplicaListener {
      * A request to restart the peer.
      *
      * @param repaired the repair to install before the restart; null if there is none
+     * @param outOfSpace whether the restart must wait for disk space
      */
-    record Restart(@Nullable RepairResult repaired) {}
+    record Restart(@Nullable RepairResult repaired, boolean outOfSpace) {}
 
     private final class Repairs implements RepairPolicy.Peer {
 
@@ -639,7 +660,7 @@ public final class RunningPeer implements ReplicaListener {
 
         @Override
         public void restart(RepairResult repaired) {
-            restart = new Restart(repaired);
+            restart = new Restart(repaired, false);
             stop();
         }
     }

@@ -27,7 +27,7 @@ public final class FakeJournal implements Journal {
         calls.add(call.toString());
         appendsAllowed.acquireUninterruptibly();
         if (fails) {
-            throw new IOException("No space left on device");
+            throw new IOException("Input/output error");
         }
     }
 

@@ -160,7 +160,7 @@ class JournalThreadTest {
         append(2);
         await().until(thread.stop()::isDone);
 
-        assertThat(failures).containsExactly("fluxkeeper-journal: No space left on device");
+        assertThat(failures).containsExactly("fluxkeeper-journal: Input/output error");
         assertThat(journal.calls).containsExactly("append 1", "close");
         assertThat(mailbox.inputs()).isEmpty();
     }

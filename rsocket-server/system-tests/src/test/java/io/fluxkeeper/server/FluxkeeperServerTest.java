@@ -109,7 +109,7 @@ class FluxkeeperServerTest {
 
         assertThatThrownBy(() -> server.terminated().block(SOON))
                 .isInstanceOf(PeerFailedException.class)
-                .hasMessage("fluxkeeper-journal failed: No space left on device");
+                .hasMessage("fluxkeeper-journal failed: Input/output error");
         assertThat(parts.story).endsWith("clients closed", "peers closed", "journal true, unlock");
     }
 

@@ -10,12 +10,19 @@ import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** Tests packaged servers whose disks fill up. Each gets its own small file system, if the machine allows it. */
 @Timeout(600)
@@ -242,20 +250,90 @@ class FullDiskIT {
             // The client has a session, so in-flight writes get a definite outcome even if the full peer is the leader.
             FluxkeeperClient client = connectToTheOthers(ensemble);
             int written = 0;
-            while (full.isAlive() && written < WRITES_MAX) {
+            while (!full.output().contains("peer 1 stops") && written < WRITES_MAX) {
                 client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
                 written++;
             }
-            assertThat(full.exitCode()).isEqualTo(70);
+
             assertThat(full.output()).contains("peer 1 stops").contains("No space left on device");
             client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
             client.close().block(PATIENCE);
 
-            full.launchBy(SmallDisk.launcher(full.data(), LARGE_MIB));
-            full.start();
+            SmallDisk.grow(full, LARGE_MIB);
             ensemble.awaitServing(full);
             assertHolds(ensemble, full, written + 1);
         }
+    }
+
+    /** The peer is alone, so what it serves afterwards comes from its own disk. */
+    @Test
+    void aPeerWhoseDiskAnotherProgramFillsServesAgainOnceThereIsRoom() throws Exception {
+        List<Integer> ports = TestPorts.take(2);
+        String address = "127.0.0.1:" + ports.get(0);
+        String admin = "127.0.0.1:" + ports.get(1);
+        Path data = directory.resolve("data");
+        Path file = Files.writeString(
+                directory.resolve("peer.yaml"), "journal: {freeBytesMin: 16MiB, spaceCheckInterval: 1m}");
+        ServerProcess peer = ServerProcess.of(
+                1,
+                address,
+                data,
+                directory.resolve("peer.log"),
+                List.of("--id", "1", "--data=" + data, "--client=" + address, "--admin=" + admin, "--config=" + file));
+        peer.launchBy(SmallDisk.fullLauncher(data, SMALL_MIB));
+        peer.start();
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(address)
+                .sessionTimeout(Duration.ofSeconds(60))
+                .requestTimeout(PATIENCE)
+                .start();
+        try {
+            awaitWaitingForSpace(peer, admin);
+            SmallDisk.free(peer);
+            client.raw().create("/before", value(0)).block(PATIENCE);
+
+            SmallDisk.fill(peer);
+            CompletableFuture<?> writes = writeMegabytes(client, "/during-");
+            awaitWaitingForSpace(peer, admin);
+            SmallDisk.free(peer);
+
+            assertThat(writes).succeedsWithin(PATIENCE);
+            assertThat(client.raw().get("/before").block(PATIENCE).data()).isEqualTo(value(0));
+            assertThat(client.raw().get("/during-7").block(PATIENCE).data()).isEqualTo(value(7));
+
+            SmallDisk.fill(peer);
+            writes = writeMegabytes(client, "/again-");
+            awaitWaitingForSpace(peer, admin);
+            assertThat(writes).isNotDone();
+            assertThat(peer.terminate()).isZero();
+        } finally {
+            peer.kill();
+            client.close().timeout(Duration.ofSeconds(1)).onErrorComplete().block(); // its peer is gone
+            TestPorts.giveBack(ports);
+        }
+    }
+
+    /** Writes more than the journal has preallocated. */
+    private static CompletableFuture<?> writeMegabytes(FluxkeeperClient client, String prefix) {
+        return Flux.range(0, 100)
+                .concatMap(i -> client.raw().create(prefix + i, value(i)))
+                .then()
+                .toFuture();
+    }
+
+    private static void awaitWaitingForSpace(ServerProcess peer, String admin) throws Exception {
+        HttpClient http = HttpClient.newHttpClient();
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .failFast(() -> assertThat(peer.isAlive()).as(peer.output()).isTrue())
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> get(http, admin + "/readyz").body().contains("no space is left"));
+        assertThat(get(http, admin + "/livez").statusCode()).isEqualTo(200);
+    }
+
+    private static HttpResponse<String> get(HttpClient http, String page) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://" + page)).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     private ProcessEnsemble ensembleWithFloor(String freeBytesMin, Integer... small) throws IOException {

@@ -12,6 +12,9 @@ import java.util.List;
  * privileges if Linux allows user namespaces. It disappears with its contents when the process exits.
  */
 final class SmallDisk {
+    private static final String FILLER = "filler";
+    private static final String FILL = "head -c 1G /dev/zero > \"$0\" 2> /dev/null";
+
     private SmallDisk() {}
 
     /** Whether this machine allows such a mount. */
@@ -30,6 +33,27 @@ final class SmallDisk {
         }
         String script = "mount -t tmpfs -o size=" + mebibytes + "m none \"$0\" && exec \"$@\"";
         return List.of("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", script, directory.toString());
+    }
+
+    /** Like {@link #launcher}, but the disk is already {@linkplain #fill full} when the process starts. */
+    static List<String> fullLauncher(Path directory, int mebibytes) {
+        List<String> command = new ArrayList<>(launcher(directory, mebibytes));
+        command.addAll(List.of(
+                "sh", "-c", FILL + "; exec \"$@\"", directory.resolve(FILLER).toString()));
+        return command;
+    }
+
+    /** Takes all free space, as another program might. */
+    static void fill(ServerProcess process) {
+        Command.run(List.of("sh", "-c", FILL, filler(process).toString()));
+    }
+
+    static void free(ServerProcess process) throws IOException {
+        Files.delete(filler(process));
+    }
+
+    private static Path filler(ServerProcess process) {
+        return Path.of("/proc/" + process.pid() + "/root" + process.data(), FILLER);
     }
 
     /** Makes the disk of a running process larger. */
