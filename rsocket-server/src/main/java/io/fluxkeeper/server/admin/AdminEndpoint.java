@@ -60,11 +60,16 @@ public interface AdminEndpoint {
             HttpResponseStatus status,
             String contentType,
             byte[] body,
-            @Nullable Flux<byte[]> parts) {
+            @Nullable Flux<byte[]> parts,
+            Map<String, String> headers) {
         static final String JSON = "application/json";
 
         AdminResponse(HttpResponseStatus status, String contentType, byte[] body) {
             this(status, contentType, body, null);
+        }
+
+        AdminResponse(HttpResponseStatus status, String contentType, byte[] body, @Nullable Flux<byte[]> parts) {
+            this(status, contentType, body, parts, Map.of());
         }
 
         static AdminResponse json(HttpResponseStatus status, Object value) {

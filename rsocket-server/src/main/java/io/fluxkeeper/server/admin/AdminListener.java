@@ -246,6 +246,7 @@ public final class AdminListener {
             } else if (ready.status().equals(HttpResponseStatus.FOUND)) {
                 response.header(HttpHeaderNames.LOCATION, new String(ready.body(), UTF_8));
             }
+            ready.headers().forEach(response::header);
             Flux<byte[]> parts = ready.parts();
             return parts == null
                     ? response.sendObject(Unpooled.wrappedBuffer(ready.body())).then()

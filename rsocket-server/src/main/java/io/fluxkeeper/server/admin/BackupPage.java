@@ -6,12 +6,14 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.server.admin.AdminEndpoint.AdminRequestException;
 import io.fluxkeeper.server.loop.StoreTasks;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -30,6 +32,9 @@ import reactor.core.scheduler.Schedulers;
  * time, for at most {@link #TIME_MAX}.
  */
 public final class BackupPage implements AdminEndpoint {
+    /** The response header of a backup that no quorum has confirmed. */
+    public static final String STALE_HEADER = "Fluxkeeper-Stale";
+
     static final String PATH = "/backup";
 
     static final Duration TIME_MAX = Duration.ofMinutes(30);
@@ -48,6 +53,9 @@ public final class BackupPage implements AdminEndpoint {
     /** The timeout for the start of the response. A backup begins with a checkpoint, which takes seconds under load. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(45);
 
+    /** How long a backup that may be stale waits for a quorum first. */
+    private static final Duration QUORUM_WAIT = Duration.ofSeconds(10);
+
     private final AdminQuery adminQuery;
     private final StoreTasks store;
     private final LongSupplier ensembleId;
@@ -64,7 +72,7 @@ public final class BackupPage implements AdminEndpoint {
     private final Scheduler storeThread;
 
     /**
-     * @param whenDone called after each complete backup; receives the time at which the backup started, in milliseconds
+     * @param whenDone called after each complete backup that is not stale; receives the time at which the backup started, in milliseconds
      *     since 1970
      */
     public BackupPage(AdminQuery adminQuery, StoreTasks store, LongSupplier ensembleId, LongConsumer whenDone) {
@@ -85,7 +93,8 @@ public final class BackupPage implements AdminEndpoint {
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
-        query.allowOnly(Set.of());
+        query.allowOnly(Set.of("allowStale"));
+        boolean allowStale = query.number("allowStale", 0, 1, 0) == 1;
         if (ensembleId.getAsLong() == 0) {
             return Mono.just(AdminResponse.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE, "this peer has not joined an ensemble yet"));
@@ -96,16 +105,15 @@ public final class BackupPage implements AdminEndpoint {
                     "a backup of this peer is already in progress; try again later"));
         }
         PinnedState version = new PinnedState();
-        return adminQuery
-                // Sync first, so that the backup includes every write that any peer has acknowledged.
-                .submit(new ClientRequest.Sync(ReadStamp.NONE))
-                .flatMap(synced -> version.tryPin(synced.zxid())
-                        .repeatWhenEmpty(POLLS_MAX, polls -> polls.delayElements(POLL_INTERVAL)))
+        return startingPoint(allowStale)
+                .flatMap(point ->
+                        version.tryPin(point).repeatWhenEmpty(POLLS_MAX, polls -> polls.delayElements(POLL_INTERVAL)))
                 .map(ready -> new AdminResponse(
                         HttpResponseStatus.OK,
                         "application/octet-stream",
                         version.writer.header(ensembleId.getAsLong()),
-                        ready.parts()))
+                        ready.parts(),
+                        ready.stale ? Map.of(STALE_HEADER, "true") : Map.of()))
                 .doOnError(failed -> version.release("failed to start"))
                 .doOnCancel(() -> version.release("cancelled by the client"))
                 .onErrorResume(
@@ -114,6 +122,39 @@ public final class BackupPage implements AdminEndpoint {
                                 HttpResponseStatus.SERVICE_UNAVAILABLE,
                                 "cannot start the backup: this peer's state file lacks the latest writes;"
                                         + " try another peer, or try again later")));
+    }
+
+    /** The transaction that a backup must include, and whether later ones may have been acknowledged. */
+    private record StartingPoint(Zxid zxid, boolean stale) {}
+
+    /** Syncs first, so that the backup includes every write that any peer has acknowledged. */
+    private Mono<StartingPoint> startingPoint(boolean allowStale) {
+        Mono<StartingPoint> synced = adminQuery
+                .submit(new ClientRequest.Sync(ReadStamp.NONE))
+                .map(reply -> new StartingPoint(reply.zxid(), false));
+        if (!allowStale) {
+            return synced.onErrorMap(
+                    AdminRequestException.class,
+                    refused -> new AdminRequestException(
+                            refused.status(),
+                            refused.getMessage()
+                                    + ". If no peer serves, pass --allow-stale (allowStale=1) to back up this peer's last state"));
+        }
+        return synced.onErrorComplete(AdminRequestException.class)
+                .transform(Timeouts.after(QUORUM_WAIT, Mono.empty()))
+                .switchIfEmpty(Mono.defer(this::lastApplied));
+    }
+
+    private Mono<StartingPoint> lastApplied() {
+        return adminQuery
+                .submit(new ClientRequest.EnsembleStatus())
+                .filter(status -> !status.zxid().equals(Zxid.ZERO))
+                .map(status -> new StartingPoint(status.zxid(), true))
+                .switchIfEmpty(
+                        Mono.error(
+                                () -> new AdminRequestException(
+                                        HttpResponseStatus.SERVICE_UNAVAILABLE,
+                                        "this peer has no state to back up, because it is new or its data is damaged; try another peer")));
     }
 
     /**
@@ -142,12 +183,13 @@ public final class BackupPage implements AdminEndpoint {
         private @Nullable Iterator<StateChunk> chunks;
         private final BackupWriter writer = new BackupWriter();
         private boolean released;
+        private boolean stale;
 
-        /** Takes the snapshot for the backup; empty if the store has not yet applied the zxid {@code minZxid}. */
-        Mono<PinnedState> tryPin(Zxid minZxid) {
+        /** Takes the snapshot for the backup; empty if the store has not yet applied that point. */
+        Mono<PinnedState> tryPin(StartingPoint point) {
             return Mono.create(sink -> store.execute((activeStore, files) -> {
                 activeStore.commit(); // include the changes since the last checkpoint
-                if (minZxid.isAfter(activeStore.meta().applied())) {
+                if (point.zxid().isAfter(activeStore.meta().applied())) {
                     sink.success();
                     return;
                 }
@@ -155,6 +197,7 @@ public final class BackupPage implements AdminEndpoint {
                     StateStore.Pin taken = activeStore.pin();
                     of = activeStore;
                     pin = taken;
+                    stale = point.stale();
                     chunks = taken.chunks(CHUNK_BYTES);
                 }
                 sink.success(this);
@@ -182,7 +225,9 @@ public final class BackupPage implements AdminEndpoint {
             } else {
                 sink.next(writer.end(from.meta()));
                 sink.complete();
-                whenDone.accept(sinceMillis);
+                if (!stale) {
+                    whenDone.accept(sinceMillis);
+                }
             }
         }
 

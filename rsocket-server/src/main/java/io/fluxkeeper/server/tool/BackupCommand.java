@@ -6,6 +6,7 @@ import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.server.admin.AdminListener;
+import io.fluxkeeper.server.admin.BackupPage;
 import io.fluxkeeper.server.migration.AtomicNewFile;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.BufferedInputStream;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code fluxkeeper backup FILE}: downloads the state of a running ensemble from one peer, and verifies it. */
@@ -45,8 +47,16 @@ final class BackupCommand extends Tool {
             description = "The backup file, which must not exist yet. Use - for standard output.")
     private Path file = Path.of("");
 
+    @Option(
+            names = "--allow-stale",
+            description = "If the peer has no quorum, back up its last state, which may lack acknowledged writes.")
+    private boolean allowStale;
+
     @Mixin
     private AdminPortOptions admin = new AdminPortOptions();
+
+    /** Whether the peer has marked the backup as possibly stale. */
+    private boolean stale;
 
     /** The peer is unreachable, or the connection was lost. */
     static final class NotReachedException extends IOException {
@@ -75,7 +85,7 @@ final class BackupCommand extends Tool {
             meta.set(new BackupFile(unfinished).check());
         });
         out.println("the state at " + Objects.requireNonNull(meta.get()).applied() + " is in " + file + ", "
-                + Files.size(file) + " bytes");
+                + Files.size(file) + " bytes" + (stale ? ", possibly stale" : ""));
     }
 
     /** Copies the backup to standard output, and verifies it on the way. */
@@ -94,7 +104,7 @@ final class BackupCommand extends Tool {
     }
 
     private void fetch(BodyReader reader) throws IOException {
-        HttpURLConnection connection = admin.request("/backup");
+        HttpURLConnection connection = admin.request(allowStale ? "/backup?allowStale=1" : "/backup");
         try {
             admin.connect(connection);
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
@@ -109,6 +119,12 @@ final class BackupCommand extends Tool {
             }
             try (InputStream body = connection.getInputStream()) {
                 reader.read(body);
+            }
+            stale = connection.getHeaderField(BackupPage.STALE_HEADER) != null;
+            if (stale) {
+                new TerminalOutput(System.err)
+                        .println("fluxkeeper: " + admin.address()
+                                + " has no quorum, so this backup may lack acknowledged writes");
             }
         } catch (SocketException | SocketTimeoutException | UnknownHostException unreachable) {
             throw new NotReachedException(

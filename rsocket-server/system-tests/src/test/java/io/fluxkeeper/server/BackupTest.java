@@ -10,6 +10,7 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -312,6 +314,41 @@ class BackupTest {
             }
         } finally {
             ensemble.close().block(SOON);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void theLastSurvivorGivesABackupOnRequestAndMarksItAsStale(String consensus) throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, consensus)) {
+            machines.startAll(1, 2, 3);
+            machines.awaitServing(1, 2, 3);
+            assertThat(machines.backUpTo(1, directory.resolve("current"), "--allow-stale"))
+                    .endsWith(" bytes" + System.lineSeparator());
+            byte[] blob = "large ".repeat(1_000).getBytes(StandardCharsets.UTF_8);
+            machines.ask(1, client -> client.raw().create("/last", blob));
+            machines.stop(2, 3);
+
+            assertThat(machines.backUpTo(1, directory.resolve("running"), "--allow-stale"))
+                    .contains("possibly stale");
+            machines.start(1, ConfigKey.READ_WAIT, "100ms", 1, 2, 3);
+            assertThatThrownBy(() -> machines.backUp(1, "refused")).hasMessageContaining("pass --allow-stale");
+            assertThat(machines.backUpTo(1, directory.resolve("restarted"), "--allow-stale"))
+                    .contains("possibly stale");
+
+            for (String backup : List.of("running", "restarted")) {
+                machines.restore(4, 1, directory.resolve(backup));
+                machines.startWithoutEnsemble(4, 1);
+                assertThat(machines.ask(4, client -> client.raw().get("/last")).data())
+                        .isEqualTo(blob);
+                machines.empty(4);
+            }
+
+            machines.empty(2);
+            machines.start(2, ConfigKey.READ_WAIT, "100ms", 1, 2, 3);
+            await().atMost(SOON).until(() -> machines.peer(2).status().membership() == Membership.LEARNER);
+            assertThatThrownBy(() -> machines.backUpTo(2, directory.resolve("empty"), "--allow-stale"))
+                    .hasMessageMatching(".*(has no state to back up|has not joined).*");
         }
     }
 }

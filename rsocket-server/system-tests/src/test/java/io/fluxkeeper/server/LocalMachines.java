@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,8 +11,8 @@ import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.tool.RestoreCommand;
 import io.fluxkeeper.server.tool.Tools;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -141,11 +142,19 @@ final class LocalMachines implements AutoCloseable {
 
     Path backUp(int machine, String name) throws Tools.FailedException {
         Path file = directory.resolve(name);
+        backUpTo(machine, file);
+        return file;
+    }
+
+    /** Returns what the command prints. */
+    String backUpTo(int machine, Path file, String... flags) throws Tools.FailedException {
         String admin = peer(machine).adminAddress().orElseThrow().toString();
         String token = data(machine).resolve("operator.token").toString();
-        new Tools(new PrintStream(OutputStream.nullOutputStream()))
-                .run("backup", new String[] {file.toString(), "--admin", admin, "--token-file", token});
-        return file;
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Stream<String> arguments = Stream.of(file.toString(), "--admin", admin, "--token-file", token);
+        new Tools(new PrintStream(out, true, UTF_8))
+                .run("backup", Stream.concat(arguments, Stream.of(flags)).toArray(String[]::new));
+        return out.toString(UTF_8);
     }
 
     /** Restores without {@code --ensemble}, as in etcd. */
