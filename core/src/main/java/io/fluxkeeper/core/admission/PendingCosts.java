@@ -8,6 +8,7 @@ final class PendingCosts {
     long excessBytes;
     long ephemerals;
     long replyBytes;
+    long purgedCharacters;
 
     /**
      * The highest {@link Cost#perEphemeralChild} among admitted writes. This maximum is not recomputed when a write is
@@ -23,6 +24,7 @@ final class PendingCosts {
         excessBytes += sign * cost.excessBytes();
         ephemerals += sign * cost.ephemerals();
         replyBytes += sign * cost.replyBytes();
+        purgedCharacters += (long) sign * cost.purgedCharacters();
         if (cost.perEphemeralChild() > 0) {
             withLongAcls += sign;
             perEphemeralChild = withLongAcls == 0 ? 0 : Math.max(perEphemeralChild, cost.perEphemeralChild());

@@ -15,6 +15,7 @@ public sealed interface Verdict {
      *     see {@link io.fluxkeeper.core.tree.TreeGrowth#perEphemeralChild}
      * @param replyBytes the size of the recorded reply, if it is large and cannot be evicted; otherwise 0
      * @param fromReserve whether the write uses the reserve of a full tree
+     * @param purgedCharacters see {@link PurgeBudget#costOf}
      */
     record Cost(
             long treeBytes,
@@ -22,12 +23,13 @@ public sealed interface Verdict {
             long ephemerals,
             long perEphemeralChild,
             long replyBytes,
-            boolean fromReserve)
+            boolean fromReserve,
+            int purgedCharacters)
             implements Verdict {
-        public static final Cost NONE = new Cost(0, 0, 0, 0, 0, false);
+        public static final Cost NONE = new Cost(0, 0, 0, 0, 0, false, 0);
 
         /** Marks a request that opens a session. Its fields equal those of {@link #NONE}, so compare it with ==. */
-        static final Cost NEW_SESSION = new Cost(0, 0, 0, 0, 0, false);
+        static final Cost NEW_SESSION = new Cost(0, 0, 0, 0, 0, false, 0);
     }
 
     /**

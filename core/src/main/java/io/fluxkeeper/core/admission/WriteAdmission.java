@@ -38,7 +38,7 @@ public final class WriteAdmission {
      * An upper bound for the cost of one setData, the most common write. Charging this constant avoids looking up the
      * znode and allocating an exact cost.
      */
-    private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, 0, false);
+    private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, 0, false, 0);
 
     private static final Rejection RETRY = new Rejection(
             ErrorCode.TOO_BUSY,
@@ -99,12 +99,17 @@ public final class WriteAdmission {
                 && tree.fits(state.treeBytes(), 2 * (pending.treeBytes + ONE_SET.treeBytes()), peer.ensembleSize())) {
             return ONE_SET;
         }
+        int purged = PurgeBudget.costOf(operations);
+        if (purged > 0
+                && state.undo().horizonCharacters() + pending.purgedCharacters + purged > PurgeBudget.CHARACTERS_MAX) {
+            return PurgeBudget.EXCEEDED;
+        }
         TreeGrowth growth = new TreeGrowth(state.tree(), valuesInJournal, pending.ephemerals, pending.perEphemeralChild)
                 .add(operations);
         Rejection overQuota = checkQuotas(state, growth);
         return overQuota != null
                 ? overQuota
-                : checkTree(new Writer(connection, identities), stamp != null, growth, replyBytes);
+                : checkTree(new Writer(connection, identities), stamp != null, growth, replyBytes, purged);
     }
 
     /** Returns a rejection if there is no room to record a reply of this size; otherwise null. */
@@ -137,7 +142,7 @@ public final class WriteAdmission {
         return new Rejection(ErrorCode.QUOTA_EXCEEDED, "", message);
     }
 
-    private Verdict checkTree(Writer writer, boolean inSession, TreeGrowth growth, long replyBytes) {
+    private Verdict checkTree(Writer writer, boolean inSession, TreeGrowth growth, long replyBytes, int purged) {
         long treeBytes = peer.state().treeBytes();
         TreeBudget.Decision decision =
                 tree.decide(writer, inSession, growth, treeBytes, pending.treeBytes, peer.ensembleSize());
@@ -149,7 +154,8 @@ public final class WriteAdmission {
                         growth.ephemerals(),
                         growth.perEphemeralChild(),
                         replyBytes,
-                        decision == TreeBudget.Decision.ADMIT_FROM_RESERVE);
+                        decision == TreeBudget.Decision.ADMIT_FROM_RESERVE,
+                        purged);
             case RETRY -> RETRY;
             case FULL -> {
                 String message = TreeSizeLimit.message(treeBytes, tree.bytesMax());

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -38,29 +39,42 @@ public final class RecipeGrowth {
 
     static List<Operation> of(RecipeOperation operation, ZnodeTree tree) {
         ZnodePath path = operation.path();
-        if (operation instanceof RecipeOperation.Lock lock) {
-            int nodes = lock.permits() + (tree.locks().needsTwins(path, lock.kind()) ? TWINS : 0);
-            return Collections.nCopies(
-                    nodes, create(path.child(LOCK_NODE), lock.data(), CreateMode.EPHEMERAL_SEQUENTIAL));
-        } else if (operation instanceof RecipeOperation.Enqueue put) {
-            QueueLayout queue = QueueLayout.of(path);
-            return withDirectories(
-                    tree, queue, create(queue.ready().child(ELEMENT), put.data(), CreateMode.PERSISTENT_SEQUENTIAL));
-        } else if (operation instanceof RecipeOperation.Join join) {
-            QueueLayout queue = QueueLayout.of(path);
-            return withDirectories(
-                    tree,
-                    queue,
-                    create(queue.consumers().child(ELEMENT), join.data(), CreateMode.EPHEMERAL_SEQUENTIAL));
-        } else if (operation instanceof RecipeOperation.Finish finish
-                && finish.outcome() == RecipeOperation.Disposition.FAIL) {
-            return reason(QueueLayout.of(path), Objects.requireNonNullElse(finish.reason(), ""));
-        } else if (operation instanceof RecipeOperation.Put put) {
-            return List.of(put.resolved(tree.get(path.value()) != null));
-        } else if (operation instanceof RecipeOperation.Add && tree.get(path.value()) == null) {
-            return List.of(create(path, NUMBER, CreateMode.PERSISTENT));
-        }
-        return List.of();
+        return switch (OperationKind.of(operation)) {
+            case LOCK -> ofLock((RecipeOperation.Lock) operation, tree);
+            case ENQUEUE -> ofEnqueue((RecipeOperation.Enqueue) operation, tree);
+            case JOIN -> ofJoin((RecipeOperation.Join) operation, tree);
+            case FINISH -> ofFinish((RecipeOperation.Finish) operation);
+            case PUT -> List.of(((RecipeOperation.Put) operation).resolved(tree.get(path.value()) != null));
+            case ADD ->
+                tree.get(path.value()) == null ? List.of(create(path, NUMBER, CreateMode.PERSISTENT)) : List.of();
+            case UNLOCK, HELD, LEAVE, SEQUENCE, PURGE -> List.of();
+            case CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
+                throw new IllegalArgumentException("TreeGrowth estimates " + operation.name());
+        };
+    }
+
+    private static List<Operation> ofLock(RecipeOperation.Lock lock, ZnodeTree tree) {
+        int nodes = lock.permits() + (tree.locks().needsTwins(lock.path(), lock.kind()) ? TWINS : 0);
+        return Collections.nCopies(
+                nodes, create(lock.path().child(LOCK_NODE), lock.data(), CreateMode.EPHEMERAL_SEQUENTIAL));
+    }
+
+    private static List<Operation> ofEnqueue(RecipeOperation.Enqueue put, ZnodeTree tree) {
+        QueueLayout queue = QueueLayout.of(put.path());
+        return withDirectories(
+                tree, queue, create(queue.ready().child(ELEMENT), put.data(), CreateMode.PERSISTENT_SEQUENTIAL));
+    }
+
+    private static List<Operation> ofJoin(RecipeOperation.Join join, ZnodeTree tree) {
+        QueueLayout queue = QueueLayout.of(join.path());
+        return withDirectories(
+                tree, queue, create(queue.consumers().child(ELEMENT), join.data(), CreateMode.EPHEMERAL_SEQUENTIAL));
+    }
+
+    private static List<Operation> ofFinish(RecipeOperation.Finish finish) {
+        return finish.outcome() == RecipeOperation.Disposition.FAIL
+                ? reason(QueueLayout.of(finish.path()), Objects.requireNonNullElse(finish.reason(), ""))
+                : List.of();
     }
 
     /** The creates that stand for this many claims. */

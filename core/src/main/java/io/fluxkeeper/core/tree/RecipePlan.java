@@ -3,6 +3,7 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
@@ -56,31 +57,33 @@ final class RecipePlan {
     }
 
     private OperationResult resultOf(RecipeOperation operation) {
-        if (operation instanceof RecipeOperation.Lock lock) {
-            return locks.lock(lock);
-        } else if (operation instanceof RecipeOperation.Unlock unlock) {
-            return locks.unlock(unlock);
-        } else if (operation instanceof RecipeOperation.Enqueue put) {
-            return queues.enqueue(put);
-        } else if (operation instanceof RecipeOperation.Finish finish) {
-            return queues.finish(finish);
-        } else if (operation instanceof RecipeOperation.Join join) {
-            return queues.join(join);
-        } else if (operation instanceof RecipeOperation.Leave leave) {
-            return queues.leave(leave);
-        } else if (operation instanceof RecipeOperation.Held held) {
-            return check(held);
-        } else if (operation instanceof RecipeOperation.Purge purge) {
-            purged = purge.path();
-            // A purge starts the change log anew, and that log must never be empty.
-            steps.plan().replace(SYSTEM, steps.touched(steps.existing(SYSTEM)));
-            return new OperationResult.Checked();
-        } else if (operation instanceof RecipeOperation.Sequence sequence) {
-            Znode parent = steps.require(Acl.ADMIN, sequence.path());
-            steps.plan().put(sequence.target(), parent.withCreatesAtLeast(sequence.next()));
-            return new OperationResult.Checked();
-        }
-        return add((RecipeOperation.Add) operation);
+        return switch (OperationKind.of(operation)) {
+            case LOCK -> locks.lock((RecipeOperation.Lock) operation);
+            case UNLOCK -> locks.unlock((RecipeOperation.Unlock) operation);
+            case HELD -> check((RecipeOperation.Held) operation);
+            case ENQUEUE -> queues.enqueue((RecipeOperation.Enqueue) operation);
+            case JOIN -> queues.join((RecipeOperation.Join) operation);
+            case FINISH -> queues.finish((RecipeOperation.Finish) operation);
+            case LEAVE -> queues.leave((RecipeOperation.Leave) operation);
+            case ADD -> add((RecipeOperation.Add) operation);
+            case SEQUENCE -> raise((RecipeOperation.Sequence) operation);
+            case PURGE -> purge((RecipeOperation.Purge) operation);
+            case PUT, CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
+                throw new IllegalArgumentException("TreePlan plans " + operation.name());
+        };
+    }
+
+    private OperationResult purge(RecipeOperation.Purge purge) {
+        purged = purge.path();
+        // A purge starts the change log anew, and that log must never be empty.
+        steps.plan().replace(SYSTEM, steps.touched(steps.existing(SYSTEM)));
+        return new OperationResult.Checked();
+    }
+
+    private OperationResult raise(RecipeOperation.Sequence sequence) {
+        Znode parent = steps.require(Acl.ADMIN, sequence.path());
+        steps.plan().put(sequence.target(), parent.withCreatesAtLeast(sequence.next()));
+        return new OperationResult.Checked();
     }
 
     private OperationResult check(RecipeOperation.Held held) {

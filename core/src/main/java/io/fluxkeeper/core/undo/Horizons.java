@@ -120,6 +120,10 @@ final class Horizons extends SmallRow {
         return latest;
     }
 
+    int labelCharacters() {
+        return byLabel.keySet().stream().mapToInt(String::length).sum();
+    }
+
     /** The zxid of each purge, by label. */
     Map<String, Long> purges() {
         Map<String, Long> purges = new TreeMap<>();

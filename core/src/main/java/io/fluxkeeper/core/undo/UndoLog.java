@@ -181,6 +181,11 @@ public final class UndoLog implements TreePlan.Replacements {
         fitInto(bytesMax / SHRUNK_DIVISOR);
     }
 
+    /** The length of all paths whose past has been cut, which one row holds until that past would have expired. */
+    public int horizonCharacters() {
+        return horizons == null ? 0 : horizons.labelCharacters();
+    }
+
     /**
      * Makes a subtree's past unreadable, and erases the records that can be erased without reading the store. {@link PurgeScan}
      * finds the others.

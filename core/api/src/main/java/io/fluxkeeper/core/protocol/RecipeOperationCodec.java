@@ -41,38 +41,57 @@ final class RecipeOperationCodec {
 
     private RecipeOperationCodec() {}
 
-    static void write(BinaryWriter out, RecipeOperation operation) {
-        if (operation instanceof Lock lock) {
-            head(out, LOCK, lock).writeByte(KINDS.indexOf(lock.kind()));
-            out.writeInt(lock.permits()).writeInt(lock.permitsMax()).writeBytes(lock.data());
-        } else if (operation instanceof Unlock unlock) {
-            head(out, UNLOCK, unlock).writeLong(unlock.token().value());
-        } else if (operation instanceof Held held) {
-            head(out, HELD, held).writeLong(held.token().value());
-        } else if (operation instanceof Enqueue put) {
-            head(out, ENQUEUE, put).writeBytes(put.data());
-            out.writeInt(put.priority()).writeLong(put.delayMillis()).writeInt(put.capacity());
-        } else if (operation instanceof Join join) {
-            head(out, JOIN, join).writeBytes(join.data()).writeBoolean(join.mustExist());
-        } else if (operation instanceof Finish finish) {
-            head(out, FINISH, finish).writeString(finish.element());
-            out.writeLong(finish.token().value()).writeByte(OUTCOMES.indexOf(finish.outcome()));
-            out.writeLong(finish.delayMillis()).writeLong(finish.avoidMillis()).writeString(finish.reason());
-        } else if (operation instanceof Leave leave) {
-            head(out, LEAVE, leave).writeLong(leave.token().value());
-            out.writeInt(leave.keep().size());
-            for (ClaimId claim : leave.keep()) {
-                out.writeString(claim.element()).writeLong(claim.token().value());
-            }
-        } else if (operation instanceof RecipeOperation.Put put) {
-            head(out, PUT, put).writeBytes(put.data());
-        } else if (operation instanceof RecipeOperation.Sequence sequence) {
-            head(out, SEQUENCE, sequence).writeInt(sequence.next());
-        } else if (operation instanceof RecipeOperation.Purge) {
-            head(out, PURGE, operation);
-        } else {
-            head(out, ADD, operation).writeLong(((Add) operation).amount());
+    static BinaryWriter write(BinaryWriter out, RecipeOperation operation) {
+        return switch (OperationKind.of(operation)) {
+            case LOCK -> writeLock(out, (Lock) operation);
+            case UNLOCK ->
+                head(out, UNLOCK, operation)
+                        .writeLong(((Unlock) operation).token().value());
+            case HELD ->
+                head(out, HELD, operation).writeLong(((Held) operation).token().value());
+            case ENQUEUE -> writeEnqueue(out, (Enqueue) operation);
+            case JOIN -> writeJoin(out, (Join) operation);
+            case FINISH -> writeFinish(out, (Finish) operation);
+            case LEAVE -> writeLeave(out, (Leave) operation);
+            case ADD -> head(out, ADD, operation).writeLong(((Add) operation).amount());
+            case PUT -> head(out, PUT, operation).writeBytes(((RecipeOperation.Put) operation).data());
+            case SEQUENCE -> head(out, SEQUENCE, operation).writeInt(((RecipeOperation.Sequence) operation).next());
+            case PURGE -> head(out, PURGE, operation);
+            case CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
+                throw new IllegalArgumentException("OperationCodec encodes " + operation.name());
+        };
+    }
+
+    private static BinaryWriter writeLock(BinaryWriter out, Lock lock) {
+        head(out, LOCK, lock).writeByte(KINDS.indexOf(lock.kind()));
+        return out.writeInt(lock.permits()).writeInt(lock.permitsMax()).writeBytes(lock.data());
+    }
+
+    private static BinaryWriter writeEnqueue(BinaryWriter out, Enqueue put) {
+        head(out, ENQUEUE, put).writeBytes(put.data());
+        return out.writeInt(put.priority()).writeLong(put.delayMillis()).writeInt(put.capacity());
+    }
+
+    private static BinaryWriter writeJoin(BinaryWriter out, Join join) {
+        return head(out, JOIN, join).writeBytes(join.data()).writeBoolean(join.mustExist());
+    }
+
+    private static BinaryWriter writeFinish(BinaryWriter out, Finish finish) {
+        head(out, FINISH, finish).writeString(finish.element());
+        out.writeLong(finish.token().value()).writeByte(OUTCOMES.indexOf(finish.outcome()));
+        return out.writeLong(finish.delayMillis())
+                .writeLong(finish.avoidMillis())
+                .writeString(finish.reason());
+    }
+
+    private static BinaryWriter writeLeave(BinaryWriter out, Leave leave) {
+        head(out, LEAVE, leave)
+                .writeLong(leave.token().value())
+                .writeInt(leave.keep().size());
+        for (ClaimId claim : leave.keep()) {
+            out.writeString(claim.element()).writeLong(claim.token().value());
         }
+        return out;
     }
 
     private static BinaryWriter head(BinaryWriter out, int kind, RecipeOperation operation) {

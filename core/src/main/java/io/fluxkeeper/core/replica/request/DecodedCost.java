@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica.request;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,12 +62,10 @@ public final class DecodedCost {
     }
 
     private static int ofOperations(List<Operation> operations, int identityBytes) {
-        int bytes = operations.size() * ENTRY_BYTES;
+        int bytes = 0;
         for (Operation operation : operations) {
             bytes += ofAcl(operation.newAcl(), identityBytes);
-            bytes += operation instanceof RecipeOperation.Leave leave
-                    ? leave.keep().size() * ENTRY_BYTES
-                    : 0;
+            bytes += OperationKind.decodedEntries(operation) * ENTRY_BYTES;
         }
         return bytes;
     }

@@ -1,8 +1,7 @@
 package io.fluxkeeper.core.replica.sequencer;
 
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 
@@ -54,15 +53,6 @@ final class DiskReserve {
     }
 
     private static boolean onlyDeletes(Transaction.Body write) {
-        return write.operations().stream()
-                .allMatch(operation -> operation instanceof Operation.Delete
-                        || operation instanceof Operation.DeleteSubtree
-                        || operation instanceof Operation.Check
-                        || operation instanceof RecipeOperation.Held
-                        || operation instanceof RecipeOperation.Unlock
-                        || operation instanceof RecipeOperation.Leave
-                        || operation instanceof RecipeOperation.Finish finish
-                                && (finish.outcome() == RecipeOperation.Disposition.DONE
-                                        || finish.outcome() == RecipeOperation.Disposition.RELEASE));
+        return write.operations().stream().allMatch(OperationKind::storesNothing);
     }
 }

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.replica.write;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
@@ -53,7 +54,7 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     @Override
     public @Nullable String onDeleteSubtree(Integer version, Operation.DeleteSubtree delete) {
-        return check("deleting a subtree", SemanticsVersion.SUBTREE_DELETION, version);
+        return check("deleting a subtree", OperationKind.DELETE_SUBTREE.since(), version);
     }
 
     @Override
@@ -63,14 +64,13 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     @Override
     public @Nullable String onSetAcl(Integer version, Operation.SetAcl set) {
-        return check("changing an ACL", SemanticsVersion.ACCESS_CONTROL, version);
+        return check("changing an ACL", OperationKind.SET_ACL.since(), version);
     }
 
     @Override
     public @Nullable String onRecipe(Integer version, RecipeOperation recipe) {
-        return version >= SemanticsVersion.RECIPES
-                ? null
-                : check("the operation '" + recipe.name() + "'", SemanticsVersion.RECIPES, version);
+        int since = OperationKind.of(recipe).since();
+        return version >= since ? null : check("the operation '" + recipe.name() + "'", since, version);
     }
 
     private static @Nullable String checkPrevious(Operation operation, int version) {

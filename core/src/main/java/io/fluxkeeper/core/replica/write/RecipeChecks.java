@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.replica.write;
 
 import io.fluxkeeper.core.layout.ElementName;
+import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ public final class RecipeChecks {
             return "the path of the operation '" + operation.name() + "' must not be at or below " + SYSTEM;
         }
         int length = operation.target().length();
-        if (length > RecipeOperation.PATH_CHARACTERS_MAX && !(operation instanceof RecipeOperation.Held)) {
+        if (length > RecipeOperation.PATH_CHARACTERS_MAX
+                && OperationKind.of(operation).pathLimit() == OperationKind.PathLimit.RECIPE) {
             return "the path of the operation '" + operation.name() + "' must have at most "
                     + RecipeOperation.PATH_CHARACTERS_MAX + " characters, not " + length;
         }

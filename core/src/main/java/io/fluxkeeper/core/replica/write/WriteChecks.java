@@ -4,6 +4,7 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
@@ -101,14 +102,11 @@ final class WriteChecks {
         if (unsupported != null) {
             return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, unsupported);
         }
-        if (operation instanceof RecipeOperation recipe) {
-            String invalid = RecipeChecks.violation(recipe);
-            if (invalid != null) {
-                return new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, invalid);
-            }
-            return recipe instanceof RecipeOperation.Purge ? check(Action.PURGE, path) : null;
+        String invalid = operation instanceof RecipeOperation recipe ? RecipeChecks.violation(recipe) : null;
+        if (invalid != null) {
+            return new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, invalid);
         }
-        Action action = SystemZnodeChecks.actionOf(operation, state, identities);
+        Action action = actionOf(operation);
         WriteRejection denied = action == null ? null : check(action, path);
         if (denied != null) {
             return denied;
@@ -127,6 +125,16 @@ final class WriteChecks {
         List<Acl> acl = operation.newAcl();
         String violation = acl == null ? null : validateAcl(operation, acl);
         return violation == null ? null : new WriteRejection(ErrorCode.INVALID_ACL, path, violation);
+    }
+
+    /** Returns the administrative action that the operation performs; null if only ACLs restrict it. */
+    private @Nullable Action actionOf(Operation operation) {
+        return switch (OperationKind.of(operation)) {
+            case CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
+                SystemZnodeChecks.actionOf(operation, state, identities);
+            case PURGE -> Action.PURGE;
+            case LOCK, UNLOCK, HELD, ENQUEUE, JOIN, FINISH, LEAVE, ADD, PUT, SEQUENCE -> null;
+        };
     }
 
     private @Nullable WriteRejection check(Action action, String path) {

@@ -25,7 +25,9 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,6 +97,37 @@ class InvalidWritesTest {
 
         assertRejected(send(new FifoRequest.Write(List.of(invalid), false)), code, message);
         assertRejected(send(new FifoRequest.Write(List.of(VALID, invalid), true)), code, message);
+    }
+
+    @Test
+    void theLongestPathCanBePurgedAndGetsItsCounterBack() {
+        ZnodePath path = ZnodePath.of("/" + "a".repeat(PathLimits.CHARACTERS_MAX - 1));
+
+        for (Operation operation : List.of(
+                create(path.value(), "secret"),
+                new RecipeOperation.Sequence(path, 7),
+                new RecipeOperation.Purge(path))) {
+            peer.drain(ReplicaHarness.asks(1, "write", alone(operation, null))).deliverAll();
+
+            assertThat(peer.takeReply("write")).isNotInstanceOf(ServerReply.Refused.class);
+        }
+    }
+
+    @Test
+    void purgesOfLongPathsAreLimitedWhetherPendingOrApplied() {
+        IntStream.range(0, 30).forEach(i -> purge("/" + i + "a".repeat(16_000)));
+        assertThat(peer.proposed()).isEqualTo(262_144 / 16_003);
+        peer.deliverAll().forgetEffects();
+
+        purge("/" + "b".repeat(16_000));
+        assertRejected(peer.takeReply("purge"), ErrorCode.LIMIT_REACHED, "purge an ancestor");
+
+        purge("/short");
+        assertThat(peer.deliverAll().takeReply("purge")).isNotInstanceOf(ServerReply.Refused.class);
+    }
+
+    private void purge(String path) {
+        peer.drain(ReplicaHarness.asks(1, "purge", alone(new RecipeOperation.Purge(ZnodePath.of(path)), null)));
     }
 
     private ServerReply send(FifoRequest request) {
