@@ -24,6 +24,9 @@ public final class ShortWaits implements BlockHoundIntegration {
         builder.allowBlockingCallsInside("java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "remove");
         // RSocket allocates its keep-alive frames on Reactor's timer threads, which share Netty's allocator.
         builder.allowBlockingCallsInside("io.netty.buffer.AdaptivePoolingAllocator", "allocate");
+        // Flux.toIterable wakes the iterating thread under a lock.
+        builder.allowBlockingCallsInside(
+                "reactor.core.publisher.BlockingIterable$SubscriberIterator", "signalConsumer");
         // The Reactive Streams TCK's subscriber passes each signal to the test thread through a queue with a lock.
         builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "add");
         builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "complete");
