@@ -206,6 +206,11 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <workingDirectory>${test.directory}</workingDirectory>
+          <!-- Starts the long classes of the package "fault" early, so that no JVM is left to finish one alone. -->
+          <runOrder>reversealphabetical</runOrder>
+          <properties>
+            <configurationParameters>junit.jupiter.testmethod.order.default=</configurationParameters>
+          </properties>
           <systemPropertyVariables>
             <!-- Lets ZooKeeper's client accept the large values of LargeValuesIT. -->
             <jute.maxbuffer>52428800</jute.maxbuffer>
