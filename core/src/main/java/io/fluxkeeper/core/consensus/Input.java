@@ -5,8 +5,8 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -110,13 +110,8 @@ public sealed interface Input {
         }
     }
 
-    /**
-     * A peer of this ensemble has rejected a link, because it has removed this peer or is linked with its replacement.
-     *
-     * @param voters the rejecting peer's committed configuration
-     * @param peers the peers that it knows; they include this peer's id if another process has that id
-     */
-    record Excluded(PeerId by, VoterSet voters, SortedSet<PeerId> peers) implements Input {
+    /** A peer of this ensemble has rejected a link, because it has removed this peer or is linked with its replacement. */
+    record Excluded(PeerId by, MembershipReport report) implements Input {
         @Override
         public void handledBy(Handler handler) {
             handler.onExcluded(this);

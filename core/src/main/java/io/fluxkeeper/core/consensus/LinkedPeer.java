@@ -13,6 +13,7 @@ import io.fluxkeeper.core.consensus.membership.DuplicateIdGuard;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.InitialState;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.UnsafeRecovery;
@@ -68,8 +69,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      */
     private boolean suspended;
 
-    /** The last reported configuration in which another process had this peer's id. */
-    private @Nullable VoterSet replacedIn;
+    /** The last report that has superseded this peer's configuration without being stored. */
+    private @Nullable MembershipReport supersededBy;
 
     private Effects effects = NO_EFFECTS;
     private long now;
@@ -237,15 +238,15 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** Stops a majority that returns after an unsafe recovery, which would otherwise serve as a second ensemble. */
     final void onExcluded(Input.Excluded excluded) {
-        if (linkTo(excluded.by()) != 0) {
-            return; // the link has come up since the rejection
+        MembershipReport theirs = excluded.report();
+        boolean linkedSince = linkTo(excluded.by()) != 0;
+        if (linkedSince || !voterTracker.isSupersededBy(theirs)) {
+            return;
         }
-        if (!excluded.peers().contains(self())) {
-            if (voterTracker.onRemoved(excluded.voters(), excluded.peers(), this)) {
-                startElection(supersededNote(excluded.voters().peers()));
-            }
-        } else if (voterTracker.isOlderThan(excluded.voters())) {
-            replacedIn = excluded.voters();
+        if (voterTracker.adopt(excluded.by(), theirs, this)) {
+            startElection(supersededNote(theirs.voters().peers(), true));
+        } else {
+            supersededBy = theirs;
             if (duplicateIdGuard.onReport(excluded.by(), false, now)) {
                 startElection("");
             }
@@ -254,21 +255,25 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** A message for the operator if this peer is no longer a member; otherwise empty. */
     final String removedNote() {
-        if (replacedIn != null && duplicateIdGuard.isActive(now) && voterTracker.isOlderThan(replacedIn)) {
-            return supersededNote(replacedIn.peers());
+        if (ensemble.isSelfRemoved()) {
+            return voterTracker.removedNote();
+        }
+        if (supersededBy != null && duplicateIdGuard.isActive(now) && voterTracker.isSupersededBy(supersededBy)) {
+            return supersededNote(supersededBy.voters().peers(), false);
         }
         boolean superseded = voterTracker.committedIn() > promised()
                 && bootstrap.isVoter()
                 && !voterTracker.isVoter(self())
                 && ensemble.voters().contains(self())
                 && !recovery.isAccepted();
-        return superseded ? supersededNote(voterTracker.quorum().voters()) : voterTracker.removedNote();
+        return superseded ? supersededNote(voterTracker.quorum().voters(), true) : "";
     }
 
-    private static String supersededNote(Set<PeerId> voters) {
+    private static String supersededNote(Set<PeerId> voters, boolean stored) {
         return "the ensemble has continued without this peer, with the voters " + voters
-                + ". This peer keeps its data and has stopped serving. To rejoin, empty its data directory and add it"
-                + " again. To continue with its data instead, stop those voters and start it once with --accept-loss";
+                + ". This peer has stopped serving, and keeps its data, which may have writes that they lack. To continue with this data, stop those voters"
+                + (stored ? " and start this peer once with --accept-loss" : "")
+                + ". Otherwise save it with `fluxkeeper backup --allow-stale`, and stop this peer";
     }
 
     /** Whether this peer takes part in elections. */

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -15,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExclusionNotice {
     private static final String IDS = "\\[([0-9, ]{1,1300})]";
-    private static final Pattern NOTICE = Pattern.compile(
-            "; configuration (\\d{1,18})\\.(-?\\d{1,9}) has the voters " + IDS + " of the peers " + IDS + "$");
+    private static final Pattern NOTICE = Pattern.compile("; configuration (\\d{1,18})\\.(-?\\d{1,9}) has the voters "
+            + IDS + " of the (listed|configured) peers " + IDS + "$");
 
     private ExclusionNotice() {}
 
-    static String format(VoterSet voters, SortedSet<PeerId> peers) {
+    static String format(MembershipReport report) {
+        VoterSet voters = report.voters();
         return "; configuration " + voters.leadership() + "." + voters.number() + " has the voters " + voters.peers()
-                + " of the peers " + peers;
+                + " of the " + (report.listed() ? "listed" : "configured") + " peers " + report.peers();
     }
 
     /** Returns null unless the rejection ends with a valid notice. */
@@ -34,7 +36,10 @@ final class ExclusionNotice {
         try {
             VoterSet voters = new VoterSet(
                     Long.parseLong(notice.group(1)), Integer.parseInt(notice.group(2)), ids(notice.group(3)));
-            return new Input.Excluded(from, voters, ids(notice.group(4)));
+            return new Input.Excluded(
+                    from,
+                    new MembershipReport(
+                            voters, ids(notice.group(5)), notice.group(4).equals("listed")));
         } catch (IllegalArgumentException invalidId) {
             return null;
         }

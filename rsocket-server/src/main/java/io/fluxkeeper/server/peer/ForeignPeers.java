@@ -2,8 +2,8 @@ package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.Quorum;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -28,7 +28,7 @@ public final class ForeignPeers {
 
     private final PeerId self;
     private final LongSupplier ensembleId;
-    private final Supplier<@Nullable VoterSet> voters;
+    private final Supplier<@Nullable MembershipReport> reports;
     private final Consumer<String> whenOutvoted;
     /** The last foreign ensemble id that each peer reported. A peer's entry is removed when its link comes up. */
     private final SortedMap<PeerId, Long> ensembles = new TreeMap<>();
@@ -47,7 +47,7 @@ public final class ForeignPeers {
         this.self = ensemble.self();
         this.quorum = ensemble.quorum();
         this.ensembleId = ensembleId;
-        this.voters = ensemble::reportedVoters;
+        this.reports = ensemble::report;
         this.whenOutvoted = whenOutvoted;
     }
 
@@ -57,11 +57,11 @@ public final class ForeignPeers {
     }
 
     /** Returns the {@link ExclusionNotice} for a rejected caller; empty unless it is of this ensemble and meant this peer. */
-    synchronized String noticeFor(PeerHandshake caller) {
-        VoterSet committed = voters.get();
-        return committed == null || caller.ensembleId() != ensembleId() || caller.target() != self.value()
+    String noticeFor(PeerHandshake caller) {
+        MembershipReport report = reports.get();
+        return report == null || caller.ensembleId() != ensembleId() || caller.target() != self.value()
                 ? ""
-                : ExclusionNotice.format(committed, quorum.voters());
+                : ExclusionNotice.format(report);
     }
 
     /** Records that a configured peer has reported an ensemble id that differs from ours. */

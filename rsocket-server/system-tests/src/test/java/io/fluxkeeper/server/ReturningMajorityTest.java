@@ -1,12 +1,16 @@
 package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +77,10 @@ class ReturningMajorityTest {
 
             awaitSuperseded(machines, 2, other);
             assertThat(machines.names(survivor)).contains("new");
+
+            machines.stop(survivor); // its flags may have been a mistake
+            machines.awaitServing(2, other);
+            assertThat(machines.names(2)).containsExactly("both");
         }
     }
 
@@ -96,6 +104,42 @@ class ReturningMajorityTest {
             assertThat(machines.names(5)).contains("new");
             assertThat(List.of(1, 2))
                     .noneMatch(old -> machines.peer(old).status().serving());
+        }
+    }
+
+    @Test
+    void aRemovedPeerDoesNotMakeTheReplacedOnesAQuorumOfTheNewVoters() {
+        try (LocalMachines machines = impatient("zab")) {
+            startThree(machines);
+            machines.start(4, 1, 2, 3, 4);
+            changeMembers(machines, 1, Map.of(4, machines.address(4) + ":observer"));
+            machines.create(4, "/observed");
+            machines.stop(1, 2, 3);
+            machines.start(4, ConfigKey.ACCEPT_LOSS, "true", 5, 6, 0, 4);
+            machines.awaitServing(4);
+            machines.start(1, 5, 6, 0, 4);
+            machines.start(2, 5, 6, 0, 4);
+            changeMembers(
+                    machines,
+                    4,
+                    Map.of(
+                            1,
+                            machines.address(5),
+                            2,
+                            machines.address(6),
+                            3,
+                            "none",
+                            4,
+                            machines.address(4) + ":voter"));
+            machines.awaitServing(5, 6);
+
+            machines.startAll(1, 2, 3);
+
+            awaitSuperseded(machines, 1, 2, 3);
+            await().during(Duration.ofSeconds(6))
+                    .atMost(Duration.ofSeconds(20))
+                    .until(() -> Stream.of(1, 2, 3)
+                            .noneMatch(old -> machines.peer(old).status().serving()));
         }
     }
 

@@ -25,7 +25,7 @@ public final class Ensemble {
     private boolean atListedAddress = true;
     private final ForeignContacts foreign = new ForeignContacts();
 
-    private volatile @Nullable VoterSet reportedVoters;
+    private volatile @Nullable MembershipReport report;
 
     /**
      * Creates an ensemble whose peers have no known addresses.
@@ -167,12 +167,12 @@ public final class Ensemble {
         return quorum;
     }
 
-    /** The committed configuration that the host reports to peers that it rejects; null if there is none. Thread-safe. */
-    public @Nullable VoterSet reportedVoters() {
-        return reportedVoters;
+    /** What the host tells the peers that it rejects; null if there is nothing to tell. Thread-safe. */
+    public @Nullable MembershipReport report() {
+        return report;
     }
 
-    void reportVoters(@Nullable VoterSet voters) {
-        reportedVoters = voters;
+    void publish(@Nullable VoterSet voters) {
+        report = voters == null ? null : new MembershipReport(voters, peers, memberListStored);
     }
 }

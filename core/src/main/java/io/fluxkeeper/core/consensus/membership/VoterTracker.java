@@ -216,10 +216,9 @@ public final class VoterTracker {
     public void publish() {
         VoterSet committed =
                 persisted.members() == null ? null : persisted.members().committed();
-        ensemble.reportVoters(
-                committed == null || committed.isForced() && !committed.peers().contains(ensemble.self())
-                        ? null
-                        : committed);
+        boolean hearsay =
+                committed != null && committed.isForced() && !committed.peers().contains(ensemble.self());
+        ensemble.publish(hearsay || awaitsMemberList() ? null : committed);
     }
 
     /** The epoch or ballot of the committed configuration; 0 if there is none. */
@@ -228,25 +227,32 @@ public final class VoterTracker {
         return ours == null ? 0 : ours.committed().leadership();
     }
 
-    public boolean isOlderThan(VoterSet other) {
+    /**
+     * Whether the ensemble has continued without this peer. A forced configuration is left to {@link ForcedConfigResolver}
+     * while its peer still accepts links from the rest of our quorum.
+     */
+    public boolean isSupersededBy(MembershipReport theirs) {
         JointConfig ours = persisted.members();
-        return ours != null && other.isNewerThan(ours.committed());
+        boolean stillMeet = theirs.voters().isForced()
+                && quorum.isReachedBy(theirs.peers())
+                && !theirs.peers().contains(ensemble.self());
+        return ours != null && theirs.voters().isNewerThan(ours.committed()) && !stillMeet;
     }
 
     /**
-     * Adopts the newer configuration of a peer that has removed this one, and returns whether it did. A forced
-     * configuration is left to {@link ForcedConfigResolver} while its peer still accepts links from a quorum of ours.
-     * Otherwise the operator has confirmed it by removing that quorum, so it counts as committed.
-     *
-     * @param theirPeers the peers that the other peer accepts links from, and that peer itself
+     * Stores a configuration that supersedes ours, if that ends the old ensemble for good, and returns whether it did. It
+     * would not if old peers could form a quorum of it, because new machines have their ids. A forced configuration counts
+     * as committed only after a change of the member list, since a flag can be a mistake.
      */
-    public boolean onRemoved(VoterSet theirs, Set<PeerId> theirPeers, Callbacks callbacks) {
-        if (!isOlderThan(theirs)
-                || theirs.peers().contains(ensemble.self())
-                || theirs.isForced() && quorum.isReachedBy(theirPeers)) {
+    public boolean adopt(PeerId from, MembershipReport theirs, Callbacks callbacks) {
+        VoterSet voters = theirs.voters();
+        if (theirs.peers().contains(ensemble.self())
+                || voters.peers().contains(ensemble.self())
+                || voters.isForced() && !theirs.listed()
+                || new Quorum(voters.peers()).isReachedWhere(id -> !id.equals(from) && isVoter(id))) {
             return false;
         }
-        commitConfig(new VoterSet(theirs.leadership(), Math.max(0, theirs.number()), theirs.peers()), callbacks);
+        commitConfig(new VoterSet(voters.leadership(), Math.max(0, voters.number()), voters.peers()), callbacks);
         return true;
     }
 
