@@ -2,6 +2,7 @@ package io.fluxkeeper.server.fault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.loopback.LoopbackAliases;
@@ -145,6 +146,32 @@ class FloodIT {
                 tests.stream()
                         .filter(test -> ROWS.matcher(test.getDisplayName()).find()),
                 Stream.of(test("restart", FloodIT::restart)));
+    }
+
+    /** The mutant that shows that a flood is large enough to matter. */
+    @Test
+    @Tag("long")
+    void aPeerWithoutAResponseBudgetDoesNotSurvive(@TempDir Path compiled) throws IOException {
+        PatchedServer mutant = new PatchedServer(compiled);
+        mutant.edit(
+                "replica/read/ResponseBudget",
+                "if (!values.hasCapacity() || scans.isThrottled(connection)) {",
+                "if (true) return true; if (false) {");
+        mutant.compile();
+        Flood largeReads = RSocketFloods.all().stream()
+                .filter(row -> row.name().endsWith("znode.get accepted: largest data"))
+                .findFirst()
+                .orElseThrow();
+        stop();
+        running = new FloodedPeer(Files.createTempDirectory(directory, "mutant"));
+        try {
+            running.runs(mutant);
+            running.start();
+
+            assertThatThrownBy(() -> flood(largeReads)).hasMessageFindingMatch("OutOf|exhausted");
+        } finally {
+            stop();
+        }
     }
 
     /** After a failure, the remaining rows get a new peer. */

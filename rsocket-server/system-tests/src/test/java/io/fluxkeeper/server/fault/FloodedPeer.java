@@ -106,6 +106,10 @@ final class FloodedPeer implements AutoCloseable {
         return Files.readString(process.data().resolve("operator.token")).strip();
     }
 
+    void runs(PatchedServer program) {
+        process.runs(program.command());
+    }
+
     void start() {
         launch();
         bystander = FluxkeeperClient.builder()
