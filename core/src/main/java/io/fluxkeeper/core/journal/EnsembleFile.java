@@ -32,6 +32,7 @@ public final class EnsembleFile {
     private static final String MET = "met";
     private static final String LOSS = "loss";
     private static final String WRITTEN = "written";
+    private static final String SYNCED = "synced";
     private static final String CRC = "crc";
 
     private EnsembleFile() {}
@@ -132,6 +133,9 @@ public final class EnsembleFile {
         if (membership.hasMemberList()) {
             text.append(WRITTEN).append(" members\n");
         }
+        if (membership.syncedBallot() != 0) {
+            text.append(SYNCED).append(' ').append(membership.syncedBallot()).append('\n');
+        }
         return text.toString();
     }
 
@@ -155,6 +159,7 @@ public final class EnsembleFile {
         TreeMap<PeerId, Boot> met = new TreeMap<>();
         boolean lossAccepted = false;
         boolean written = false;
+        long syncedBallot = 0;
         for (String line : lines) {
             String[] fields = line.split(" ");
             switch (fields[0]) {
@@ -164,10 +169,11 @@ public final class EnsembleFile {
                 case MET -> met.put(peer(fields[1]), new Boot(Long.parseLong(fields[2]), parseNonce(fields[3])));
                 case LOSS -> lossAccepted = true;
                 case WRITTEN -> written = true;
+                case SYNCED -> syncedBallot = Long.parseLong(fields[1]);
                 default -> {}
             }
         }
-        return new PersistedMembership(members(committed, proposed), starts, met, lossAccepted, written);
+        return new PersistedMembership(members(committed, proposed), starts, met, lossAccepted, written, syncedBallot);
     }
 
     private static @Nullable JointConfig members(@Nullable VoterSet committed, List<VoterSet> proposed) {

@@ -218,6 +218,9 @@ public final class PeerRecovery {
         membership = membership
                 .with(membership.boots().next(options.startBits()))
                 .withLossAccepted(membership.lossAccepted() && options.acceptLoss());
+        if (membership.syncedBallot() > journal.acceptedEpoch()) {
+            membership = membership.withSyncedBallot(0); // the journal that it describes is lost
+        }
         EnsembleFile.write(files, membership);
         return membership;
     }

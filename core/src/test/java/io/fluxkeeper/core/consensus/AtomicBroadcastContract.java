@@ -14,6 +14,8 @@ import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -1182,7 +1184,16 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost wiped = cluster.follower();
         cluster.crash(wiped);
         wiped.wipe();
-        cluster.swallowed = (to, message) -> isNamed(message, "Pong");
+        Set<PeerMessage> ofVoters = Collections.newSetFromMap(new IdentityHashMap<>());
+        cluster.observer = new BroadcastCluster.Observer() {
+            @Override
+            public void left(PeerId from, PeerId to, PeerMessage message) {
+                if (!from.equals(wiped.id())) {
+                    ofVoters.add(message);
+                }
+            }
+        };
+        cluster.swallowed = (to, message) -> isNamed(message, "Pong") && ofVoters.contains(message);
         cluster.restart(wiped);
         cluster.runUntil("the learner serves", wiped::isServing);
         cluster.ticks(PING_TICKS + 1);

@@ -225,7 +225,7 @@ final class SimulatedDisk implements Disk {
 
     private void requireVotes(TreeMap<Zxid, DurableRecord.Accepted> before) {
         before.tailMap(base, false).forEach((slot, vote) -> {
-            if (!hasAccepted(slot, vote.ballot())) {
+            if (vote.ballot() >= memory.syncedBallot() && !hasAccepted(slot, vote.ballot())) {
                 throw new Violation("durable is kept", "%s goes on without its vote for %s", self, slot);
             }
         });

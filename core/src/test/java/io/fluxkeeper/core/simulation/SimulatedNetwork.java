@@ -89,6 +89,9 @@ final class SimulatedNetwork {
     /** Overrides of the maximum message delay, in time units, by direction. */
     private final TreeMap<Direction, Integer> slow = new TreeMap<>();
 
+    /** The time units between two frames of a lane, for the directions that deliver one frame at a time. */
+    private final TreeMap<Direction, Integer> trickling = new TreeMap<>();
+
     private long lastLink;
 
     SimulatedNetwork(
@@ -111,7 +114,13 @@ final class SimulatedNetwork {
         slow.put(new Direction(from, to), delayMax);
     }
 
+    /** Limits a direction's throughput, so that its receiver gets ever older frames. */
+    void trickle(PeerId from, PeerId to, int frameInterval) {
+        trickling.put(new Direction(from, to), frameInterval);
+    }
+
     void heal() {
+        trickling.clear();
         blocked.clear();
         slow.clear();
     }
@@ -194,7 +203,8 @@ final class SimulatedNetwork {
     private void deliverLater(Link link, PeerId from, PeerId to, Lane lane) {
         int usual = options.delayMax();
         int delayMax = slow.isEmpty() ? usual : slow.getOrDefault(new Direction(from, to), usual);
-        events.in(1 + random.nextInt(delayMax), () -> deliver(link, from, to, lane));
+        Integer interval = trickling.get(new Direction(from, to));
+        events.in(interval == null ? 1 + random.nextInt(delayMax) : interval, () -> deliver(link, from, to, lane));
     }
 
     private void deliver(Link link, PeerId from, PeerId to, Lane lane) {
@@ -206,10 +216,14 @@ final class SimulatedNetwork {
             return;
         }
         ArrayDeque<List<PeerMessage>> queue = link.underWay.get(to).get(lane);
-        // Deliver all in-flight messages together, so that latency does not limit a lane's throughput.
-        List<PeerMessage> messages = new ArrayList<>();
-        queue.forEach(messages::addAll);
-        queue.clear();
+        List<PeerMessage> messages = new ArrayList<>(queue.remove());
+        if (!trickling.containsKey(new Direction(from, to))) {
+            // Deliver all in-flight messages together, so that latency does not limit a lane's throughput.
+            queue.forEach(messages::addAll);
+            queue.clear();
+        } else if (!queue.isEmpty()) {
+            deliverLater(link, from, to, lane);
+        }
         ArrayDeque<List<PeerMessage>> arrived = link.arrived.get(to);
         arrived.add(messages);
         if (arrived.size() > REMEMBERED) {

@@ -3,7 +3,6 @@ package io.fluxkeeper.core.simulation;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
@@ -195,21 +194,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     boolean checkpointIfQuiet() {
         return unsynced.isEmpty()
                 && mailbox.isEmpty()
-                && (view().lastLogged().equals(applied()) || hasOnlyUndecidedVotesLeft())
+                && view().lastLogged().equals(applied())
                 && transfers().checkpoint().equals(applied());
-    }
-
-    /**
-     * A Multi-Paxos follower may keep votes of an earlier ballot beyond the end of its leader's log. They stay undecided
-     * until the leader uses those slots.
-     */
-    private boolean hasOnlyUndecidedVotesLeft() {
-        Effect.Status status = view().status();
-        if (simulation.algorithm() != Algorithm.MULTI_PAXOS || !status.serving()) {
-            return false;
-        }
-        SimulatedPeer leader = simulation.peer(status.leader());
-        return leader.isUp() && leader.view().lastLogged().equals(applied());
     }
 
     boolean isPaused() {

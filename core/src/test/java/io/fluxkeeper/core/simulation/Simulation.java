@@ -24,6 +24,7 @@ import io.fluxkeeper.core.simulation.check.Checker;
 import io.fluxkeeper.core.simulation.check.ChosenSlots;
 import io.fluxkeeper.core.simulation.check.CommittedIsDurable;
 import io.fluxkeeper.core.simulation.check.CommittedLog;
+import io.fluxkeeper.core.simulation.check.DeposedLeaders;
 import io.fluxkeeper.core.simulation.check.DurableBeforeMessage;
 import io.fluxkeeper.core.simulation.check.Ephemerals;
 import io.fluxkeeper.core.simulation.check.EpochQuorums;
@@ -92,6 +93,7 @@ final class Simulation {
     private final Corruption corruption;
     private final MajorityDamage majorityDamage;
     private final RunningDamage runningDamage;
+    private final StalledLinks stalledLinks;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -168,6 +170,7 @@ final class Simulation {
         corruption = new Corruption(this, seed);
         majorityDamage = new MajorityDamage(this, seed);
         runningDamage = new RunningDamage(this, seed);
+        stalledLinks = new StalledLinks(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
             PeerId id = new PeerId(i);
             SimulatedPeer peer = new SimulatedPeer(this, id, random.split());
@@ -208,6 +211,7 @@ final class Simulation {
         } else {
             all.add(new BallotRules(disks));
             all.add(new ChosenSlots(disks));
+            all.add(new DeposedLeaders());
         }
         if (acceptedLoss.isAtWork()) {
             all.add(acceptedLoss.histories());
@@ -224,6 +228,7 @@ final class Simulation {
     Result run() {
         try {
             peers.values().forEach(SimulatedPeer::start);
+            stalledLinks.runIdle();
             majorityDamage.run();
             if (LostRow.covers(seed) && peers.size() > 1) {
                 majorityDamage.settle();
@@ -234,6 +239,7 @@ final class Simulation {
                 oneTick();
                 faults.cause();
                 grayFailures.cause();
+                stalledLinks.cause();
                 runningDamage.causeFalseAlarm();
             }
             healing = true;
@@ -352,7 +358,7 @@ final class Simulation {
         tick++;
         network.tick();
         peers.values().forEach(SimulatedPeer::tick);
-        if (corruption.needsQuiet() || majorityDamage.needsQuiet()) {
+        if (corruption.needsQuiet() || majorityDamage.needsQuiet() || stalledLinks.needsQuiet()) {
             events.runUntil(tick * TICK);
             return;
         }

@@ -143,6 +143,13 @@ class SimulationIT {
         }
     }
 
+    /** Links stall or trickle in one direction while the clients only send heartbeats. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aConfirmedLeaseIsNeverCutShort(String consensus) throws InterruptedException {
+        new SimulationRun(consensus, false, each -> {}).run(StalledLinks.FIRST_SEED, StalledLinks.FIRST_SEED + 11);
+    }
+
     /** After the faults, some links stay down. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})

@@ -133,6 +133,22 @@ class EnsembleFileTest {
     }
 
     @Test
+    void syncedBallotSurvivesARestartUnlessTheJournalLacksItsPromise() throws IOException {
+        try (StartedPeer peer = start(false, 1, 2, 3)) {
+            peer.found();
+            peer.append(new DurableRecord.Promised(514));
+            peer.append(new DurableRecord.MembershipUpdate(peer.log().memory().withSyncedBallot(514)));
+        }
+        try (StartedPeer peer = start(false, 1, 2, 3)) {
+            assertThat(peer.log().memory().syncedBallot()).isEqualTo(514);
+            peer.append(new DurableRecord.MembershipUpdate(peer.log().memory().withSyncedBallot(771)));
+        }
+        try (StartedPeer peer = start(false, 1, 2, 3)) {
+            assertThat(peer.log().memory().syncedBallot()).isZero();
+        }
+    }
+
+    @Test
     void corruptFileDemotesThePeerToLearner() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();

@@ -119,7 +119,8 @@ public abstract class Follower {
         diskLow = low;
     }
 
-    final long answeredRound() {
+    /** The newest ping round that the follower has confirmed. Rounds start at 1. */
+    public final long answeredRound() {
         return answeredRound;
     }
 

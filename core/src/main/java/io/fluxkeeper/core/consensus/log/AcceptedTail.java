@@ -111,6 +111,12 @@ public final class AcceptedTail {
         }
     }
 
+    /** Removes the values that were accepted under a lower ballot. */
+    public void dropBelow(long ballot) {
+        bySlot.values().removeIf(vote -> vote.ballot() < ballot);
+        bytes = bySlot.values().stream().mapToLong(DurableRecord.Accepted::size).sum();
+    }
+
     public void clear() {
         bySlot.clear();
         bytes = 0;

@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param lossAccepted whether {@code --accept-loss} has already been used. Set when the peer serves with the flag, and
  *     cleared when the peer starts without the flag
  * @param hasMemberList whether there is a member list, which overrides the members in {@code --ensemble}
+ * @param syncedBallot Multi-Paxos: the ballot of the last leader whose recovered values this peer has durably accepted; 0
+ *     if unknown
  */
 public record PersistedMembership(
         @Nullable JointConfig members,
         BootHistory boots,
         SortedMap<PeerId, Boot> met,
         boolean lossAccepted,
-        boolean hasMemberList) {
+        boolean hasMemberList,
+        long syncedBallot) {
     public static final PersistedMembership NONE =
-            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false);
+            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false, 0);
 
     public PersistedMembership {
         met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
@@ -34,7 +37,7 @@ public record PersistedMembership(
     public PersistedMembership with(@Nullable JointConfig newMembers) {
         return Objects.equals(newMembers, members)
                 ? this
-                : new PersistedMembership(newMembers, boots, met, lossAccepted, hasMemberList);
+                : new PersistedMembership(newMembers, boots, met, lossAccepted, hasMemberList, syncedBallot);
     }
 
     /** Uses the configured peers as the initial configuration, unless a configuration is already known. */
@@ -43,11 +46,13 @@ public record PersistedMembership(
     }
 
     public PersistedMembership with(BootHistory newBoots) {
-        return new PersistedMembership(members, newBoots, met, lossAccepted, hasMemberList);
+        return new PersistedMembership(members, newBoots, met, lossAccepted, hasMemberList, syncedBallot);
     }
 
     public PersistedMembership withLossAccepted(boolean accepted) {
-        return accepted == lossAccepted ? this : new PersistedMembership(members, boots, met, accepted, hasMemberList);
+        return accepted == lossAccepted
+                ? this
+                : new PersistedMembership(members, boots, met, accepted, hasMemberList, syncedBallot);
     }
 
     /** Whether a member list is stored and {@code self} needs other voters to form a quorum. */
@@ -57,7 +62,11 @@ public record PersistedMembership(
 
     /** Returns a copy with {@code hasMemberList} set to true. */
     public PersistedMembership withMemberList() {
-        return hasMemberList ? this : new PersistedMembership(members, boots, met, lossAccepted, true);
+        return hasMemberList ? this : new PersistedMembership(members, boots, met, lossAccepted, true, syncedBallot);
+    }
+
+    public PersistedMembership withSyncedBallot(long ballot) {
+        return new PersistedMembership(members, boots, met, lossAccepted, hasMemberList, ballot);
     }
 
     public PersistedMembership met(PeerId peer, Boot boot) {
@@ -66,6 +75,6 @@ public record PersistedMembership(
         }
         TreeMap<PeerId, Boot> next = new TreeMap<>(met);
         next.put(peer, boot);
-        return new PersistedMembership(members, boots, next, lossAccepted, hasMemberList);
+        return new PersistedMembership(members, boots, next, lossAccepted, hasMemberList, syncedBallot);
     }
 }

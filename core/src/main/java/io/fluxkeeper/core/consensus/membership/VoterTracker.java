@@ -273,7 +273,8 @@ public final class VoterTracker {
     /** Unsafe recovery: forces a configuration with this peer as the only voter. */
     public void forceNewEnsemble(long leadership, Callbacks callbacks) {
         JointConfig alone = new JointConfig(VoterSet.forced(ensemble.self(), leadership), List.of());
-        change(persisted.with(alone), callbacks);
+        // A damaged journal may have lost the votes that replaced older ones, so all remaining votes count again.
+        change(persisted.with(alone).withSyncedBallot(0), callbacks);
     }
 
     /**
@@ -283,6 +284,15 @@ public final class VoterTracker {
      */
     public void onServing(boolean lossAccepted, Callbacks callbacks) {
         change(persisted.withLossAccepted(lossAccepted || persisted.lossAccepted()), callbacks);
+    }
+
+    /** See {@link PersistedMembership#syncedBallot}. */
+    public long syncedBallot() {
+        return persisted.syncedBallot();
+    }
+
+    public void onSynced(long ballot, Callbacks callbacks) {
+        change(persisted.withSyncedBallot(ballot), callbacks);
     }
 
     public void enterJoint(VoterSet next, Callbacks callbacks) {

@@ -57,7 +57,10 @@ final class Acceptor {
             }
             page.add(vote);
         }
-        peer.send(to, new PaxosMessage.Promise(prepare.ballot(), prepare.from(), page, more, peer.log.decided()));
+        peer.send(
+                to,
+                new PaxosMessage.Promise(
+                        prepare.ballot(), prepare.from(), page, more, peer.log.decided(), peer.synced()));
     }
 
     /**

@@ -38,6 +38,9 @@ public final class PaxosCodec implements PeerMessageCodec {
     private static final int STORED = 146;
     private static final int HEALTH_REPORT = 170;
 
+    /** A promise carries its synced ballot as a first vote for this slot, which older releases skip as decided. */
+    private static final Zxid SYNCED_SLOT = Zxid.ZERO;
+
     private static final int VOTE_BYTES_MIN = 20;
     private static final int PAYLOAD_BYTES_MIN = 4;
     private static final PeerId UNUSED_SENDER = new PeerId(1);
@@ -77,8 +80,7 @@ public final class PaxosCodec implements PeerMessageCodec {
             case PROBE -> new PaxosMessage.Probe(in.readLong(), readZxid(in));
             case PROBE_ANSWER -> new PaxosMessage.ProbeAnswer(in.readLong(), in.readBoolean(), readBallot(in));
             case PREPARE -> new PaxosMessage.Prepare(readBallot(in), readZxid(in), in.readBoolean());
-            case PROMISE ->
-                new PaxosMessage.Promise(readBallot(in), readZxid(in), readVotes(in), in.readBoolean(), readZxid(in));
+            case PROMISE -> readPromise(in);
             case NACK -> new PaxosMessage.Nack(readBallot(in), readBallot(in));
             case FETCH -> new PaxosMessage.Fetch(readBallot(in), readZxid(in));
             case LEARN -> new PaxosMessage.Learn(readBallot(in), EntryCodec.read(in));
@@ -96,6 +98,15 @@ public final class PaxosCodec implements PeerMessageCodec {
             case TAKE_OVER -> new PaxosMessage.TakeOver(readSession(in));
             default -> throw new MalformedBytesException("unknown Multi-Paxos message tag " + tag);
         };
+    }
+
+    private static PaxosMessage.Promise readPromise(BinaryReader in) {
+        Ballot ballot = readBallot(in);
+        Zxid from = readZxid(in);
+        List<DurableRecord.Accepted> votes = readVotes(in);
+        boolean hasSynced = !votes.isEmpty() && votes.get(0).slot().equals(SYNCED_SLOT);
+        Ballot synced = hasSynced ? new Ballot(votes.remove(0).ballot()) : Ballot.NONE;
+        return new PaxosMessage.Promise(ballot, from, votes, in.readBoolean(), readZxid(in), synced);
     }
 
     private static List<DurableRecord.Accepted> readVotes(BinaryReader in) {
@@ -157,10 +168,12 @@ public final class PaxosCodec implements PeerMessageCodec {
 
         @Override
         public void onPromise(PeerId from, PaxosMessage.Promise promise) {
-            tagged(PROMISE, promise.ballot())
-                    .writeLong(promise.from().value())
-                    .writeInt(promise.votes().size());
-            for (DurableRecord.Accepted vote : promise.votes()) {
+            List<DurableRecord.Accepted> votes = new ArrayList<>(promise.votes());
+            if (promise.synced().isAbove(Ballot.NONE)) {
+                votes.add(0, new DurableRecord.Accepted(promise.synced().number(), SYNCED_SLOT, new byte[0]));
+            }
+            tagged(PROMISE, promise.ballot()).writeLong(promise.from().value()).writeInt(votes.size());
+            for (DurableRecord.Accepted vote : votes) {
                 out.writeLong(vote.ballot()).writeLong(vote.slot().value()).writeBytes(vote.payload());
             }
             out.writeBoolean(promise.more()).writeLong(promise.decided().value());

@@ -15,6 +15,9 @@ final class PaxosFollower extends Follower {
     /** The last decided slot sent to the follower. */
     Zxid decidedSent = Zxid.ZERO;
 
+    /** Whether the follower was told that it has all values that the leader recovered in phase 1. */
+    boolean recoverySent;
+
     boolean serves;
     /** Whether the follower is waiting for a snapshot. It sends a new Join after installing it. */
     boolean awaitsSnapshot;
@@ -32,6 +35,11 @@ final class PaxosFollower extends Follower {
 
     void sent(PaxosLog.Value value) {
         sent(value.slot(), value.size());
+    }
+
+    /** Whether the follower has completed its {@link BallotSync}, or runs a release without that step. */
+    boolean isSynced() {
+        return answeredRound() > 0;
     }
 
     boolean isCaughtUp() {

@@ -25,6 +25,7 @@ final class PaxosFollowing implements PaxosRole {
     private final Ballot ballot;
 
     private PaxosFollowerSession session;
+    private BallotSync sync;
     private Phase phase = Phase.JOINED;
     /** Why this follower is backing off; empty if it is not. */
     private String backoffReason = "";
@@ -40,6 +41,9 @@ final class PaxosFollowing implements PaxosRole {
 
     /** The last slot that the leader has reported as durably accepted. */
     private Zxid leaderStored = Zxid.ZERO;
+
+    /** The round of the leader's last heartbeat. */
+    private long round;
 
     private int accepted;
 
@@ -66,6 +70,7 @@ final class PaxosFollowing implements PaxosRole {
         this.leader = leader;
         this.ballot = ballot;
         session = new PaxosFollowerSession(ballot, 0);
+        sync = new BallotSync(peer, ballot);
     }
 
     @Override
@@ -104,6 +109,7 @@ final class PaxosFollowing implements PaxosRole {
         phase = Phase.JOINED;
         progressAt = peer.now();
         session = new PaxosFollowerSession(ballot, peer.nextJoin());
+        sync = new BallotSync(peer, ballot);
         peer.log.beginRun(ballot);
         joinedAt = peer.log.decided();
         acknowledged = joinedAt;
@@ -176,7 +182,23 @@ final class PaxosFollowing implements PaxosRole {
     @Override
     public void onHeartbeat(PeerId from, PaxosMessage.Heartbeat heartbeat) {
         heardAt = peer.now();
-        peer.send(leader, new PaxosMessage.Pong(session, heartbeat.round(), peer.isDiskLow()));
+        round = heartbeat.round();
+        sendPong();
+    }
+
+    private void sendPong() {
+        peer.send(leader, new PaxosMessage.Pong(session, sync.isDone() ? round : 0, peer.isDiskLow()));
+    }
+
+    private void onRecoveredValuesComplete() {
+        sync.valuesComplete();
+        advanceSync();
+    }
+
+    private void advanceSync() {
+        if (sync.advance()) {
+            sendPong();
+        }
     }
 
     @Override
@@ -185,7 +207,7 @@ final class PaxosFollowing implements PaxosRole {
             acceptor.rejectIfLower(from, accept.session().ballot());
             return;
         }
-        if (backOffIfDiskFull()) {
+        if (!accept.payloads().isEmpty() && backOffIfDiskFull()) {
             return;
         }
         progressAt = peer.now();
@@ -193,6 +215,9 @@ final class PaxosFollowing implements PaxosRole {
             abandonLeader("gap in the log: the leader sent the slots after " + accept.after()
                     + ", but this peer's last accepted slot is " + peer.log.runEnd());
             return;
+        }
+        if (accept.payloads().isEmpty()) {
+            onRecoveredValuesComplete();
         }
         for (byte[] payload : accept.payloads()) {
             if (!acceptor.accept(ballot, acceptor.nextSlotToAccept(), payload)) {
@@ -213,6 +238,7 @@ final class PaxosFollowing implements PaxosRole {
         if (error != null) {
             abandonLeader(error);
         } else if (decided.serve() && phase == Phase.JOINED) {
+            onRecoveredValuesComplete(); // a leader before release 0.6.0 gives no earlier sign
             phase = Phase.SERVING;
             peer.emit(new Effect.Synchronized(leader, Effect.SyncMode.DIFF, joinedAt, accepted));
             peer.statusChanged();
@@ -284,6 +310,7 @@ final class PaxosFollowing implements PaxosRole {
 
     @Override
     public void persisted() {
+        advanceSync();
         decideEarly();
         if (phase == Phase.INSTALLING && !peer.log.isInstalling()) {
             join();

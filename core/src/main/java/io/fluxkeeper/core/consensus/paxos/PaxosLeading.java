@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The role of a Multi-Paxos leader. It runs phase 2 for slot after slot, without repeating phase 1, until it sees a
- * higher ballot or loses its quorum. It serves once all values found in phase 1 have been decided again.
+ * higher ballot or loses its quorum. It serves once all values found in phase 1 have been decided again, and a
+ * quorum has completed its {@link BallotSync}.
  */
 final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole {
     private final PaxosPeer peer;
     private final Acceptor acceptor;
     private final Ballot ballot;
     private final Replication replication;
+    private final BallotSync sync;
     private final long since;
     /** The highest slot for which this leader found a previously accepted value in Paxos phase 1. */
     private final Zxid foundLast;
@@ -30,7 +32,12 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
         this.ballot = ballot;
         since = peer.now();
         foundLast = peer.log.runEnd();
+        sync = new BallotSync(peer, ballot);
         replication = new Replication(peer, this);
+    }
+
+    Zxid foundLast() {
+        return foundLast;
     }
 
     @Override
@@ -52,6 +59,7 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
     @Override
     public void enter() {
         pings().begin();
+        sync.valuesComplete();
         advance();
     }
 
@@ -77,7 +85,14 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
         if (held > peer.log.decided().value()) {
             peer.log.decide(new Zxid(held), ballot);
         }
-        if (!serving && peer.log.decided().compareTo(foundLast) >= 0) {
+        if (!serving) {
+            serveWhenSynced();
+        }
+    }
+
+    private void serveWhenSynced() {
+        sync.advance();
+        if (!foundLast.isAfter(peer.log.decided()) && sync.isDone() && isQuorum(PaxosFollower::isSynced)) {
             serving = true;
             peer.statusChanged();
         }
@@ -137,6 +152,9 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
     @Override
     public void onPong(PeerId from, PaxosMessage.Pong pong) {
         answered(from, pong.session(), pong.round(), pong.diskLow());
+        if (!serving) {
+            serveWhenSynced();
+        }
     }
 
     @Override

@@ -246,6 +246,11 @@ final class PaxosLog implements BroadcastLog {
         durability.written(vote.slot(), openBatch());
     }
 
+    /** Forgets the votes that a {@link BallotSync} has made void. */
+    void dropVotesBelow(Ballot synced) {
+        tail.dropBelow(synced.number());
+    }
+
     // ---- the learner
 
     /**
@@ -361,6 +366,12 @@ final class PaxosLog implements BroadcastLog {
         if (durability.lastWritten() == openBatch()) {
             writeDecided();
         }
+    }
+
+    /** Returns the journal batch with which all votes and decisions so far become durable. */
+    long flush() {
+        writeDecided();
+        return durability.lastWritten();
     }
 
     private void writeDecided() {

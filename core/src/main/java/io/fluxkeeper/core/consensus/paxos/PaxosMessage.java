@@ -142,8 +142,10 @@ public sealed interface PaxosMessage extends PeerMessage {
      * @param votes the sender's accepted but undecided values from that slot on, in slot order
      * @param more whether more pages follow; the promise counts only once all have arrived
      * @param decided the sender's last decided slot; the candidate can fetch the entries up to it
+     * @param synced the sender's synced ballot, below which all votes are void; {@link Ballot#NONE} before release 0.6.0
      */
-    record Promise(Ballot ballot, Zxid from, List<DurableRecord.Accepted> votes, boolean more, Zxid decided)
+    record Promise(
+            Ballot ballot, Zxid from, List<DurableRecord.Accepted> votes, boolean more, Zxid decided, Ballot synced)
             implements PaxosMessage {
         public Promise {
             votes = List.copyOf(votes);
@@ -228,7 +230,11 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Confirms that the sender still follows this leader and has not promised a higher ballot. */
+    /**
+     * Confirms that the sender still follows this leader and has not promised a higher ballot.
+     *
+     * @param round the heartbeat's round; 0, which confirms nothing, until the leader's ballot is the sender's synced ballot
+     */
     record Pong(PaxosFollowerSession session, long round, boolean diskLow) implements PaxosMessage {
         @Override
         public Lane lane() {
@@ -261,7 +267,10 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Phase 2a: proposes these values for the consecutive slots after {@code after}. */
+    /**
+     * Phase 2a: proposes these values for the consecutive slots after {@code after}. Without values, it says that the follower
+     * now has all values that the leader recovered in phase 1. Releases before 0.6.0 neither send nor act on that form.
+     */
     record Accept(PaxosFollowerSession session, Zxid after, List<byte[]> payloads) implements PaxosMessage {
         public Accept {
             payloads = List.copyOf(payloads);

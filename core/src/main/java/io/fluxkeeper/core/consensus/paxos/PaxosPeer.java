@@ -118,6 +118,11 @@ final class PaxosPeer extends LinkedPeer {
         return ballot.number();
     }
 
+    /** See {@link BallotSync}. */
+    Ballot synced() {
+        return new Ballot(voterTracker.syncedBallot());
+    }
+
     long nextJoin() {
         return ++joins;
     }

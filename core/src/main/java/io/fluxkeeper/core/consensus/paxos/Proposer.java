@@ -48,6 +48,7 @@ final class Proposer implements PaxosRole {
         final List<DurableRecord.Accepted> votes = new ArrayList<>();
         Zxid nextPage;
         Zxid decided = Zxid.ZERO;
+        Ballot synced = Ballot.NONE;
         boolean complete;
 
         Report(Zxid from) {
@@ -98,6 +99,7 @@ final class Proposer implements PaxosRole {
         Report own = new Report(from);
         own.votes.addAll(peer.log.votesFrom(from));
         own.decided = peer.log.decided();
+        own.synced = peer.synced();
         own.complete = true;
         reports.put(peer.self(), own);
         sendPrepares();
@@ -138,6 +140,7 @@ final class Proposer implements PaxosRole {
         progressAt = peer.now();
         report.votes.addAll(promise.votes());
         report.decided = Zxid.max(report.decided, promise.decided());
+        report.synced = promise.synced();
         if (promise.more()) {
             report.nextPage = AcceptedTail.next(
                     promise.votes().get(promise.votes().size() - 1).slot());
@@ -256,7 +259,8 @@ final class Proposer implements PaxosRole {
 
     /**
      * Proposes, for each slot, the accepted value with the highest ballot. A slot for which the quorum reported no
-     * value gets a no-op, since nothing can have been chosen there.
+     * value gets a no-op, since nothing can have been chosen there. Votes below a synced ballot are void
+     * ({@link BallotSync}).
      */
     private void lead(Collection<Report> quorum) {
         Zxid decided = peer.log.decided();
@@ -267,10 +271,11 @@ final class Proposer implements PaxosRole {
                 "cannot lead with ballot %s: the promised ballot is %s",
                 ballot,
                 peer.log.promised());
+        Ballot synced = quorum.stream().map(report -> report.synced).reduce(Ballot.NONE, Ballot::max);
         TreeMap<Zxid, List<SlotAcceptor.Vote<byte[]>>> found = new TreeMap<>();
         for (Report report : quorum) {
             for (DurableRecord.Accepted vote : report.votes) {
-                if (vote.slot().isAfter(decided)) {
+                if (vote.slot().isAfter(decided) && vote.ballot() >= synced.number()) {
                     found.computeIfAbsent(vote.slot(), slot -> new ArrayList<>())
                             .add(new SlotAcceptor.Vote<>(new Ballot(vote.ballot()), vote.payload()));
                 }

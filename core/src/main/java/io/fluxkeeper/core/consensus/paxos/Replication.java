@@ -69,8 +69,18 @@ final class Replication {
     /** Sends pending values and decisions to the follower. */
     void endOfBatch(PaxosFollower follower) {
         if (pump(follower)) {
+            sendEndOfRecovery(follower);
             sendDecided(follower);
             sendStored(follower);
+        }
+    }
+
+    private void sendEndOfRecovery(PaxosFollower follower) {
+        if (!follower.recoverySent
+                && !follower.awaitsSnapshot
+                && !leading.foundLast().isAfter(follower.sent())) {
+            follower.recoverySent = true;
+            peer.send(follower.id(), new PaxosMessage.Accept(follower.session, follower.sent(), List.of()));
         }
     }
 
@@ -91,7 +101,7 @@ final class Replication {
         }
         peer.log.retention().sent(follower.id(), follower.sent());
         Zxid last = Zxid.min(peer.log.decided(), follower.sent());
-        boolean serve = !follower.serves && leading.isServing() && follower.isCaughtUp();
+        boolean serve = !follower.serves && leading.isServing() && follower.isCaughtUp() && follower.isSynced();
         if (serve || last.isAfter(follower.decidedSent) && leading.earlyCommit().isWorthSending(follower, last)) {
             follower.serves |= serve;
             follower.decidedSent = last;

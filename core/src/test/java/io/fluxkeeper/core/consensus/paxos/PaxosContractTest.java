@@ -17,19 +17,29 @@ class PaxosContractTest extends AtomicBroadcastContract {
         return new PaxosCluster(peers, timing, limits, new SplittableRandom(5));
     }
 
-    /** With all slots decided, the only fsyncs are the two peers' promises, in sequence. */
+    /** With all slots decided, the two peers write their promises in sequence, and then their synced ballots in parallel. */
     @Test
     void failoverCostsTheExpectedMessagesAndFsyncs() {
         Map<String, Integer> messages = Map.of(
-                "Probe", 1,
-                "ProbeAnswer", 1,
-                "Prepare", 1,
-                "Promise", 1,
-                "Heartbeat", 1,
-                "Join", 1,
-                "Pong", 1,
-                "Decided", 1);
+                "Probe",
+                1,
+                "ProbeAnswer",
+                1,
+                "Prepare",
+                1,
+                "Promise",
+                1,
+                "Heartbeat",
+                1,
+                "Join",
+                1,
+                "Accept",
+                1,
+                "Pong",
+                2,
+                "Decided",
+                2);
 
-        assertThat(costOfAFailOver()).isEqualTo(new Cost(messages, 2));
+        assertThat(costOfAFailOver()).isEqualTo(new Cost(messages, 4));
     }
 }

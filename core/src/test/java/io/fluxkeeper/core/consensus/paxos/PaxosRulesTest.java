@@ -260,8 +260,10 @@ class PaxosRulesTest {
 
         peer.receive(TWO, new PaxosMessage.Join(bond, PaxosScript.ENSEMBLE, Zxid.ZERO, 0, true));
         assertThat(peer.host.isServing()).isFalse();
-        assertThat(peer.last(PaxosMessage.Accept.class).payloads()).hasSize(1);
+        assertThat(peer.host.sent(PaxosMessage.Accept.class).get(0).payloads()).hasSize(1);
 
+        peer.receive(TWO, new PaxosMessage.Pong(bond, 1, false));
+        assertThat(peer.host.isServing()).isFalse();
         peer.receive(TWO, new PaxosMessage.Accepted(bond, slot(1)));
         assertThat(peer.host.isServing()).isTrue();
         assertThat(peer.host.appliedZxids()).containsExactly(slot(1));
@@ -292,7 +294,8 @@ class PaxosRulesTest {
 
         peer.host.handle(new Input.LinkDown(TWO, 2));
         peer.link(TWO);
-        peer.receive(TWO, new PaxosMessage.Promise(prepare.ballot(), slot(2), List.of(), false, Zxid.ZERO));
+        peer.receive(
+                TWO, new PaxosMessage.Promise(prepare.ballot(), slot(2), List.of(), false, Zxid.ZERO, Ballot.NONE));
 
         assertThat(peer.host.role()).isEqualTo(Role.LOOKING);
     }
@@ -378,6 +381,7 @@ class PaxosRulesTest {
         PaxosFollowerSession learner = new PaxosFollowerSession(ballot, 1);
         peer.receive(TWO, new PaxosMessage.Join(bond, PaxosScript.ENSEMBLE, Zxid.ZERO, 0, true));
         peer.receive(THREE, new PaxosMessage.Join(learner, PaxosScript.ENSEMBLE, Zxid.ZERO, 0, false));
+        peer.persist().receive(TWO, new PaxosMessage.Pong(bond, 1, false));
         peer.host.propose("a");
 
         peer.receive(TWO, new PaxosMessage.Accepted(bond, slot(1)));

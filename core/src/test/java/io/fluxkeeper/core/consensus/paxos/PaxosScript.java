@@ -115,7 +115,7 @@ final class PaxosScript {
     }
 
     static PaxosMessage.Promise promise(PaxosMessage.Prepare prepare, Zxid decided, boolean more, Accepted... votes) {
-        return new PaxosMessage.Promise(prepare.ballot(), prepare.from(), List.of(votes), more, decided);
+        return new PaxosMessage.Promise(prepare.ballot(), prepare.from(), List.of(votes), more, decided, Ballot.NONE);
     }
 
     <T> T last(Class<T> kind) {

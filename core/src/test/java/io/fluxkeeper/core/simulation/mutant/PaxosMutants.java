@@ -175,8 +175,24 @@ public final class PaxosMutants {
                     "a leader serves before what it found is decided",
                     "sync is linearizable, registers",
                     LEADING,
-                    "if (!serving && peer.log.decided().compareTo(foundLast) >= 0) {",
-                    "if (!serving) {"));
+                    "!foundLast.isAfter(peer.log.decided()) && sync.isDone() && isQuorum(PaxosFollower::isSynced)",
+                    "true"));
+
+    private static final List<Mutant> DEPOSED_LEADERS = Stream.of(
+                    Mutant.of(
+                            "deposed leader: phase 1 revives a session's expiry",
+                            "sessions",
+                            PROPOSER,
+                            "vote.ballot() >= synced.number()",
+                            "true"),
+                    Mutant.of(
+                            "deposed leader: a promise omits the synced ballot",
+                            "deposed leaders",
+                            "consensus/paxos/Acceptor",
+                            "peer.synced()",
+                            "Ballot.NONE"))
+            .map(Mutant::whereLinksStall)
+            .toList();
 
     /** Mutants of shared code that break only Zab, because of the records that it writes. */
     private static final Set<String> OF_ZAB_ALONE =
@@ -184,7 +200,12 @@ public final class PaxosMutants {
 
     /** All mutants for Multi-Paxos, with those of the algorithm itself first. */
     public static final List<Mutant> ALL = Stream.concat(
-                    Stream.of(DURABILITY, AGREEMENT, EarlyCommitMutants.OF_PAXOS, RepairMutants.OF_PAXOS)
+                    Stream.of(
+                                    DURABILITY,
+                                    AGREEMENT,
+                                    DEPOSED_LEADERS,
+                                    EarlyCommitMutants.OF_PAXOS,
+                                    RepairMutants.OF_PAXOS)
                             .flatMap(List::stream),
                     Mutants.ALL.stream().filter(PaxosMutants::isShared).map(PaxosMutants::withOurCheckers))
             .toList();
