@@ -117,6 +117,9 @@ public final class SemanticsVersion {
     /** Adds the undo log, its settings, the operation that purges it, and the condition {@code unchanged}. */
     public static final int UNDO = 7;
 
+    /** From this version on, a placeholder may stand in for a block of the change log or the undo log that has no intact copy. */
+    public static final int BLOCK_PLACEHOLDERS = 8;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 
@@ -124,6 +127,6 @@ public final class SemanticsVersion {
 
     /** The newest version that this release supports. It also supports all earlier ones. */
     public static int known() {
-        return RECIPES;
+        return BLOCK_PLACEHOLDERS;
     }
 }

@@ -148,12 +148,15 @@ public final class SelfRepairingStore implements StateStore {
         listener.onRewriteEnded(staged);
     }
 
-    /** Takes the replica's answer to {@link RewriteProgress#wanted}. An answer to an earlier store is ignored. */
+    /** Takes the replica's answer to {@link RewriteProgress#wanted}, or its placeholders. An answer to an earlier store is ignored. */
     public void accept(StateSlice slice) throws IOException {
         StateRewrite running = rewrite;
         if (running != null && slice.from().equals(running.awaited())) {
             running.accept(slice);
             report(running.awaited());
+        } else if (running != null && slice.from().equals(StateSlice.Position.PLACEHOLDERS)) {
+            running.acceptPlaceholders(slice.rows());
+            updateMissingBlocks(running);
         }
     }
 

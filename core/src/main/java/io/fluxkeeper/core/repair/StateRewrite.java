@@ -3,6 +3,7 @@ package io.fluxkeeper.core.repair;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.state.StateSlice;
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.RowPage;
 import io.fluxkeeper.core.store.StateChange;
@@ -73,6 +74,12 @@ final class StateRewrite implements Closeable {
         awaited = slice.next();
     }
 
+    void acceptPlaceholders(List<StateChange> placeholders) throws IOException {
+        write(placeholders.stream()
+                .filter(row -> missing.containsKey(row.key()))
+                .toList());
+    }
+
     private void write(List<StateChange> changes) throws IOException {
         for (StateChange change : changes) {
             StateValue value = change.value();
@@ -97,7 +104,8 @@ final class StateRewrite implements Closeable {
         for (int row = 0; row < blocks.keys().size(); row++) {
             String key = blocks.keys().get(row);
             byte[] block = blocks.values().get(row);
-            Long hash = uncopied.getOrDefault(key, missing.get(key));
+            // Another peer's placeholder is no copy: a third peer may still have the block.
+            Long hash = uncopied.getOrDefault(key, BlockPlaceholder.matches(block) ? null : missing.get(key));
             if (hash != null && hash == StateDigest.hashOf(blocks.table(), key, block)) {
                 put(blocks.table(), key, block);
             }

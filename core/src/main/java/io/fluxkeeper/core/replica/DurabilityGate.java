@@ -102,6 +102,10 @@ public final class DurabilityGate {
         logLanePaused = paused;
     }
 
+    boolean hasLinks() {
+        return !links.isEmpty();
+    }
+
     private void releaseAll() {
         for (LinkQueues link : links.values()) {
             link.lanes.values().forEach(this::release);

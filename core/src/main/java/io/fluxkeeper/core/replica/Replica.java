@@ -196,7 +196,7 @@ public final class Replica {
         peerMessages = new PeerMessageDispatcher(context, forwards, writes, reads, sessions, digests);
         evictor = new StallEvictor(context, attachments, watches);
         SpaceReclaimer reclaimer = new SpaceReclaimer(context, sequencer);
-        rewrites = new RewriteProcessor(context, checkpointer, reclaimer, () -> effects);
+        rewrites = new RewriteProcessor(context, checkpointer, reclaimer, gate::hasLinks, () -> effects);
         processors = List.of(
                 values,
                 repair,

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.state;
 
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.undo.UndoLog;
@@ -27,6 +28,9 @@ public final class StateDigest {
 
     /** One row's share of the digest. */
     public static long hashOf(StateTable table, String storedKey, byte[] row) {
+        if ((table == StateTable.UNDO || table == StateTable.CHANGES) && BlockPlaceholder.matches(row)) {
+            return BlockPlaceholder.hashOf(row);
+        }
         if (table == StateTable.UNDO) {
             return UndoLog.hashOf(storedKey, row, StateRows::hashOfUndo);
         }

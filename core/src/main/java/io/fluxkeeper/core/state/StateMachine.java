@@ -18,10 +18,12 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.LiveSession;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
 import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
@@ -404,6 +406,20 @@ public final class StateMachine {
         return initialRowsDue
                 ? new StateSlice(from, List.of(), Map.of(), null)
                 : new StateScan(this, sessions, rowsMax).read(from);
+    }
+
+    /** Gives up blocks of the change log and the undo log at this peer, and returns their placeholders for a new state file. */
+    public StateSlice markLost(List<String> blocks) {
+        List<StateChange> placeholders = new ArrayList<>();
+        for (String key : blocks) {
+            byte[] row = StateTable.ofBlock(key) == StateTable.UNDO
+                    ? undo().markLost(key)
+                    : changes().markLost(key);
+            if (row != null) {
+                placeholders.add(BlockPlaceholder.change(key, row));
+            }
+        }
+        return new StateSlice(StateSlice.Position.PLACEHOLDERS, placeholders, Map.of(), null);
     }
 
     /** An order-independent digest of all rows. Equal states have equal digests. */

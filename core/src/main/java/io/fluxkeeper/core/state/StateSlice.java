@@ -25,5 +25,8 @@ public record StateSlice(
      */
     public record Position(StateTable table, @Nullable String after) {
         public static final Position START = new Position(StateTable.CHANGES, null);
+
+        /** Marks a slice that is no part of the scan, and holds placeholders for missing blocks. */
+        public static final Position PLACEHOLDERS = new Position(StateTable.UNDO, null);
     }
 }

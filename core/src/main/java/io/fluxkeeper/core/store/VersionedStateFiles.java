@@ -271,6 +271,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
     private static final class Store implements StateStore {
         private final String fileName;
+        private boolean damageFound;
         private final SimulatedStateFile file;
         private final PendingChanges pending = new PendingChanges();
 
@@ -341,6 +342,13 @@ public final class VersionedStateFiles implements StateDirectory {
         }
 
         @Override
+        public boolean pollDamage() {
+            boolean found = damageFound;
+            damageFound = false;
+            return found;
+        }
+
+        @Override
         public Pin pin() {
             Version pinned = file.last().withoutBlocksAhead();
             return new Pin() {
@@ -351,7 +359,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
                 @Override
                 public Iterator<StateChunk> chunks(int chunkBytes) {
-                    return new ChunkIterator(chunkBytes, () -> {}, table -> rows(pinned.table(table)));
+                    return new ChunkIterator(chunkBytes, () -> damageFound = true, table -> rows(pinned.table(table)));
                 }
 
                 @Override

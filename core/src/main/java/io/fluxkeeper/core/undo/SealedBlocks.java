@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.undo;
 
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateTable;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,9 @@ final class SealedBlocks {
 
     /** The blocks whose rows are in memory, in key order. */
     private final Set<UndoBlock> inMemory = new LinkedHashSet<>();
+
+    /** The keys of the blocks for which this peer's store has a placeholder. */
+    final Set<String> lost = new TreeSet<>();
 
     private final Map<String, StateChange> unflushed = new LinkedHashMap<>();
     private long unflushedBytes;
@@ -57,6 +62,9 @@ final class SealedBlocks {
     UndoBlock restore(String key, byte[] row) {
         UndoBlock block = new UndoBlock(key, row, hashes);
         byKey.put(key, block);
+        if (BlockPlaceholder.matches(row)) {
+            lost.add(key);
+        }
         shares.add(block);
         hash += block.hash;
         return block;
@@ -65,6 +73,7 @@ final class SealedBlocks {
     void remove(UndoBlock block) {
         String key = block.key();
         byKey.remove(key);
+        lost.remove(key);
         shares.remove(block);
         inMemory.remove(block);
         hash -= block.hash;

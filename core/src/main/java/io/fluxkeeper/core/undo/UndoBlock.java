@@ -3,6 +3,7 @@ package io.fluxkeeper.core.undo;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ public final class UndoBlock {
     /**
      * Describes a row.
      *
-     * @throws MalformedBytesException if the row is not a block with at least one record
+     * @throws MalformedBytesException if the row is neither a placeholder nor a block with at least one record
      */
     UndoBlock(String key, byte[] row, UndoLog.Hash hashes) {
         if (key.length() != keyOf(0, 0).length()) {
@@ -35,6 +36,16 @@ public final class UndoBlock {
         }
         sealedBy = HexFormat.fromHexDigitsToLong(key, 1, 17);
         number = HexFormat.fromHexDigits(key, 17, key.length());
+        if (BlockPlaceholder.matches(row)) {
+            BinaryReader summary = BlockPlaceholder.summaryOf(row);
+            label = summary.readString();
+            firstZxid = summary.readLong();
+            last = new Moment(summary.readLong(), summary.readLong());
+            weight = summary.readLong();
+            hash = BlockPlaceholder.hashOf(row);
+            summary.requireEnd();
+            return;
+        }
         label = new BinaryReader(row).readString();
         long first = Long.MAX_VALUE;
         Moment newest = null;
@@ -51,6 +62,16 @@ public final class UndoBlock {
         last = newest;
         weight = row.length + blobBytes;
         hash = hashes.of(key, row, 0, row.length);
+    }
+
+    byte[] placeholder() {
+        return BlockPlaceholder.begin(hash)
+                .writeString(label)
+                .writeLong(firstZxid)
+                .writeLong(last.zxid())
+                .writeLong(last.timeMillis())
+                .writeLong(weight)
+                .toByteArray();
     }
 
     /** Keys sort in the order in which blocks are sealed. The number counts the blocks of one transaction. */

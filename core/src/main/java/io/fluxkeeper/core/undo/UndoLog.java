@@ -224,6 +224,21 @@ public final class UndoLog implements TreePlan.Replacements {
         return blocks.get(key) != null;
     }
 
+    /** Notes that a block has no intact copy. Returns its placeholder; null if the block has been dropped. */
+    public byte @Nullable [] markLost(String key) {
+        UndoBlock block = blocks.get(key);
+        if (block == null) {
+            return null;
+        }
+        blocks.lost.add(key);
+        return block.placeholder();
+    }
+
+    /** The keys of the blocks that are lost at this peer. Execution must not depend on them. */
+    public List<String> lostBlocks() {
+        return List.copyOf(blocks.lost);
+    }
+
     /** The size of all records, and of the blobs that they keep on disk. */
     public long weight() {
         return open.weight() + blocks.weight();

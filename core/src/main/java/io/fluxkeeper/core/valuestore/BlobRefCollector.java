@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
@@ -37,9 +38,9 @@ public final class BlobRefCollector implements StateVisitor {
     }
 
     private void collect(StateTable table, String key, byte[] row) {
-        if (table == StateTable.CHANGES) {
+        if (table == StateTable.CHANGES && !BlockPlaceholder.matches(row)) {
             ChangeBlock.forEachBlobRef(row, refs::add);
-        } else if (table == StateTable.UNDO) {
+        } else if (table == StateTable.UNDO && !BlockPlaceholder.matches(row)) {
             UndoLog.forEachBlobRef(key, row, refs::add);
         } else if (table == StateTable.ZNODES) {
             BlobRef name = Znode.blobRefOf(row);

@@ -76,6 +76,30 @@ public final class ChangeBlock {
         this.length = HEAD_BYTES;
     }
 
+    /** Restores a lost block from what {@link #writeSummary} wrote. */
+    static ChangeBlock ofSummary(Zxid first, long hash, BinaryReader in) {
+        ChangeBlock block = new ChangeBlock(first, new Zxid(in.readLong()), in.readInt(), new byte[HEAD_BYTES]);
+        block.last = new Zxid(in.readLong());
+        block.lastCount = in.readInt();
+        block.count = in.readInt();
+        block.length = in.readInt();
+        block.blobBytes = in.readLong();
+        block.hash = hash;
+        block.sealed = true;
+        block.writer = null;
+        return block;
+    }
+
+    BinaryWriter writeSummary(BinaryWriter out) {
+        return out.writeLong(previous.value())
+                .writeInt(historyBefore)
+                .writeLong(last.value())
+                .writeInt(lastCount)
+                .writeInt(count)
+                .writeInt(length)
+                .writeLong(blobBytes);
+    }
+
     /** Formats the zxid as 16 hex digits, so that keys sort in zxid order. */
     static String keyOf(Zxid first) {
         return HexFormat.of().toHexDigits(first.value());

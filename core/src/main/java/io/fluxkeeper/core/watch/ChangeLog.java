@@ -7,6 +7,7 @@ import io.fluxkeeper.core.binary.ByteArrayPool;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Znode;
@@ -81,6 +82,11 @@ public final class ChangeLog {
     /** The last transaction in the log; zero if the log is empty. */
     private Zxid last = Zxid.ZERO;
 
+    /**
+     * The last transaction of the newest block that is lost at this peer; zero if none is. For readers, the log begins after
+     * it, because earlier changes cannot be filtered without the ACL changes in that block.
+     */
+    private Zxid lostUpTo = Zxid.ZERO;
     /** The {@link HistoryHash} after the last transaction. */
     private int history = HistoryHash.BEGINNING;
 
@@ -126,9 +132,11 @@ public final class ChangeLog {
         this.bytesMax = bytesMax;
     }
 
-    /** The transaction just before the oldest retained change; zero if no change has been dropped. */
+    /** The transaction just before the oldest readable change; zero if no change has been dropped or lost. */
     Zxid oldest() {
-        return blocks.isEmpty() ? Zxid.ZERO : blocks.firstEntry().getValue().previous();
+        return blocks.isEmpty()
+                ? Zxid.ZERO
+                : Zxid.max(lostUpTo, blocks.firstEntry().getValue().previous());
     }
 
     /**
@@ -260,12 +268,12 @@ public final class ChangeLog {
      * @throws MalformedBytesException if the bytes are not a valid block, or the block does not follow the previous one
      */
     public long restore(String key, byte[] value, Hash hash) {
+        if (BlockPlaceholder.matches(value)) {
+            return restoreLost(key, value);
+        }
         BinaryReader in = new BinaryReader(value);
         Zxid previous = new Zxid(in.readLong());
-        if (!blocks.isEmpty() && !previous.equals(last)) {
-            throw new MalformedBytesException("gap in the change log: a block starts after zxid " + previous
-                    + ", but the previous block ends at " + last);
-        }
+        requireEndsAt(previous);
         ChangeBlock block = null;
         while (in.remaining() > 0) {
             int from = in.position();
@@ -299,6 +307,43 @@ public final class ChangeLog {
         }
         committed(last, LOADED_BYTES_KEPT);
         return block.hash();
+    }
+
+    private void requireEndsAt(Zxid previous) {
+        if (!blocks.isEmpty() && !previous.equals(last)) {
+            throw new MalformedBytesException("gap in the change log: a block starts after zxid " + previous
+                    + ", but the previous block ends at " + last);
+        }
+    }
+
+    private long restoreLost(String key, byte[] placeholder) {
+        Zxid first = new Zxid(HexFormat.fromHexDigitsToLong(key));
+        BinaryReader summary = BlockPlaceholder.summaryOf(placeholder);
+        ChangeBlock block = ChangeBlock.ofSummary(first, BlockPlaceholder.hashOf(placeholder), summary);
+        history = summary.readInt();
+        historyOfBlock = summary.readInt();
+        summary.requireEnd();
+        requireEndsAt(block.previous());
+        put(first, block);
+        last = block.last();
+        lostUpTo = last;
+        count += block.count();
+        bytes += block.weight();
+        return block.hash();
+    }
+
+    /** Notes that a sealed block has no intact copy. Returns its placeholder; null if the block has been dropped. */
+    public byte @Nullable [] markLost(String key) {
+        ChangeBlock block = block(key);
+        if (block == null) {
+            return null;
+        }
+        lostUpTo = Zxid.max(lostUpTo, block.last());
+        Map.Entry<Zxid, ChangeBlock> next = blocks.higherEntry(block.last());
+        return block.writeSummary(BlockPlaceholder.begin(block.hash()))
+                .writeInt(next == null ? history : HistoryHash.UNKNOWN)
+                .writeInt(next == null ? historyOfBlock : next.getValue().historyBefore())
+                .toByteArray();
     }
 
     private void restoreAcls(BlockReader transaction) {
@@ -489,7 +534,7 @@ public final class ChangeLog {
      */
     @Nullable ChangeBlock blockUpTo(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
-        return at == null ? null : at.getValue();
+        return at == null || !at.getKey().isAfter(lostUpTo) ? null : at.getValue();
     }
 
     /** Returns the block with the first change after the position; null if there is no such change yet. */
@@ -503,9 +548,11 @@ public final class ChangeLog {
         return at == null ? null : at.getValue();
     }
 
-    /** Returns the blocks that begin at or before the transaction, newest first. */
+    /** Returns the readable blocks that begin at or before the transaction, newest first. */
     Collection<ChangeBlock> blocksBackFrom(Zxid zxid) {
-        return blocks.headMap(zxid, true).descendingMap().values();
+        return blocks.subMap(Zxid.min(lostUpTo, zxid), false, zxid, true)
+                .descendingMap()
+                .values();
     }
 
     /** Returns the last transaction before the newest blocks that together fill {@code 1 / divisor} of either limit. */
@@ -527,9 +574,9 @@ public final class ChangeLog {
         return Collections.unmodifiableCollection(blocks.values());
     }
 
-    /** The first transaction in the log; null if the log is empty. */
+    /** The first readable transaction in the log; null if there is none. */
     @Nullable Zxid first() {
-        return blocks.isEmpty() ? null : blocks.firstKey();
+        return blocks.higherKey(lostUpTo);
     }
 
     /** Returns the block with this row key, or null if the block has been dropped from the log. */

@@ -357,7 +357,7 @@ class JournalFaultTest {
         }
         assertThatThrownBy(() -> TestJournal.read(newer))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The journal in memory has format 8; this version reads up to 7: start a newer version.");
+                .hasMessage("The journal in memory has format 9; this version reads up to 8: start a newer version.");
     }
 
     @Test

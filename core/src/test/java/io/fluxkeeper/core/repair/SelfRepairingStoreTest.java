@@ -122,6 +122,26 @@ class SelfRepairingStoreTest implements SelfRepairingStore.Listener {
     }
 
     @Test
+    void aPlaceholderCompletesTheFileAndSurvivesAnotherRewrite() throws IOException {
+        int at = text(sound).indexOf(text(blocks.values().get(0)));
+        try (SelfRepairingStore store = new SelfRepairingStore(openWithFlippedBit(at + 100, 0), stores, this)) {
+            scrub(store);
+            repair(store);
+            assertThat(replaced).isZero();
+
+            store.accept(replica.state.markLost(store.missingBlocks()));
+            store.repairStep();
+            scrub(store);
+            assertThat(store.isDamaged()).isFalse();
+
+            store.reportDamage("a test says so");
+            repair(store);
+            assertThat(replaced).isEqualTo(2);
+        }
+        assertThat(load().digest()).isEqualTo(replica.state.digest());
+    }
+
+    @Test
     void aStateThatDoesNotMatchItsDigestNeverReplacesTheFile() throws IOException {
         try (SelfRepairingStore store = new SelfRepairingStore(stores.open(name), stores, this)) {
             store.stage(new StateDelta(replica.state.applied(), 0, replica.state.digest() + 1, List.of()));

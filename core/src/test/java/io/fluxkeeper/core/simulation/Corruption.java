@@ -188,6 +188,12 @@ final class Corruption {
         }
     }
 
+    /** Damages the peer's copies of a blob for another scenario. */
+    void damage(byte[] value, SimulatedPeer peer) {
+        underWay = true;
+        damage(value, peer, filesOf(peer));
+    }
+
     private void damage(byte[] value, SimulatedPeer peer, Map<String, String> files) {
         String wanted = text(value);
         files.forEach((file, content) -> {

@@ -22,19 +22,21 @@ final class RunningDamage {
 
     private final Simulation simulation;
     private final SplittableRandom random;
-    private final boolean enabled;
+    private final boolean damagesAll;
+    private final boolean rewrites;
 
     RunningDamage(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 67);
-        this.enabled = seed >= FIRST_SEED && seed < MembershipOperator.FIRST_SEED;
+        this.rewrites = seed >= FIRST_SEED && seed < MembershipOperator.FIRST_SEED;
+        this.damagesAll = seed >= FIRST_SEED && seed < DamageWithoutQuorum.FIRST_SEED;
     }
 
     /** Limits the size of the change log, so that shortening it drops blocks of a log as small as a run's. */
     EnsembleSettings founding(EnsembleSettings usual) {
         Map<String, Long> settings = usual.byName();
         settings.put("changeLogBytesMax", CHANGE_LOG_BYTES);
-        return enabled ? EnsembleSettings.ofNames(settings) : usual;
+        return rewrites ? EnsembleSettings.ofNames(settings) : usual;
     }
 
     /**
@@ -43,14 +45,14 @@ final class RunningDamage {
      */
     void causeFalseAlarm() {
         List<SimulatedPeer> up = simulation.peersUp();
-        if (enabled && !up.isEmpty() && random.nextInt(ALARM_TICKS) == 0) {
+        if (rewrites && !up.isEmpty() && random.nextInt(ALARM_TICKS) == 0) {
             up.get(random.nextInt(up.size())).transfers().store().reportDamage("false alarm");
         }
     }
 
     /** Damages all peers at once. Requires an ensemble without other faults. */
     void run() {
-        if (!enabled) {
+        if (!damagesAll) {
             return;
         }
         List<SimulatedPeer> peers = simulation.peers();

@@ -152,7 +152,7 @@ final class SimulatedStoreThread {
         peer.later(
                 random.nextInt(10),
                 () -> then.accept(ReplicaInput.ChangesRead.of(
-                        store.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
+                        store.read(StateTable.ofBlock(asked.fromKey()), asked.fromKey(), asked.bytesMax()))));
     }
 
     private void commit() throws IOException {

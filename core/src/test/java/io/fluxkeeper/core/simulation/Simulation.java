@@ -94,6 +94,7 @@ final class Simulation {
     private final MajorityDamage majorityDamage;
     private final RunningDamage runningDamage;
     private final StalledLinks stalledLinks;
+    private final DamageWithoutQuorum damageWithoutQuorum;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -171,6 +172,7 @@ final class Simulation {
         majorityDamage = new MajorityDamage(this, seed);
         runningDamage = new RunningDamage(this, seed);
         stalledLinks = new StalledLinks(this, seed);
+        damageWithoutQuorum = new DamageWithoutQuorum(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
             PeerId id = new PeerId(i);
             SimulatedPeer peer = new SimulatedPeer(this, id, random.split());
@@ -229,6 +231,9 @@ final class Simulation {
         try {
             peers.values().forEach(SimulatedPeer::start);
             stalledLinks.runIdle();
+            if (!damageWithoutQuorum.run()) {
+                return result();
+            }
             majorityDamage.run();
             if (LostRow.covers(seed) && peers.size() > 1) {
                 majorityDamage.settle();
@@ -358,7 +363,10 @@ final class Simulation {
         tick++;
         network.tick();
         peers.values().forEach(SimulatedPeer::tick);
-        if (corruption.needsQuiet() || majorityDamage.needsQuiet() || stalledLinks.needsQuiet()) {
+        if (corruption.needsQuiet()
+                || majorityDamage.needsQuiet()
+                || stalledLinks.needsQuiet()
+                || damageWithoutQuorum.needsQuiet()) {
             events.runUntil(tick * TICK);
             return;
         }

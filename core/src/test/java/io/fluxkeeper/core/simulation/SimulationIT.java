@@ -119,6 +119,14 @@ class SimulationIT {
         }
     }
 
+    /** The quorum needs a snapshot from a peer whose undo log, change log or old blob is damaged. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aMajorityWithIntactCurrentDataServes(String consensus) throws InterruptedException {
+        new SimulationRun(consensus, false, each -> {})
+                .run(DamageWithoutQuorum.FIRST_SEED, DamageWithoutQuorum.FIRST_SEED + 11);
+    }
+
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})

@@ -116,7 +116,7 @@ record SimulationOptions(
                         some(random, 6),
                         1_000 + random.nextInt(2_000)),
                 new Bounds(
-                        random.nextInt(3) == 0 ? 5 : 1_000,
+                        random.nextInt(3) == 0 || DamageWithoutQuorum.covers(seed) ? 5 : 1_000,
                         random.nextInt(4) == 0 ? 40 : 1 << 20,
                         random.nextInt(3) == 0 ? 30 : 10_000,
                         random.nextInt(4) == 0 ? 6 : 10_000),
@@ -125,7 +125,7 @@ record SimulationOptions(
                 random.nextInt(8) == 7 ? 1 + random.nextInt(12) : 0,
                 random.nextInt(8) == 3 ? 20 + random.nextInt(180) : 0,
                 random.nextInt(4) == 0,
-                random.nextInt(8) == 5 ? 1_500 + random.nextInt(2_000) : 0,
+                random.nextInt(8) == 5 && !DamageWithoutQuorum.covers(seed) ? 1_500 + random.nextInt(2_000) : 0,
                 random.nextInt(4) == 0);
     }
 

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.ChangeType;
@@ -65,7 +66,9 @@ final class Outcomes {
             }
         };
         store.load((table, key, row) -> {
-            if (table == StateTable.CHANGES) {
+            if (table == StateTable.CHANGES && BlockPlaceholder.matches(row)) {
+                beforeBlocks.clear(); // the readable log begins after a lost block
+            } else if (table == StateTable.CHANGES) {
                 beforeBlocks.add(ChangeBlock.forEachChange(row, keep));
             }
             loader.accept(table, key, row);

@@ -34,8 +34,8 @@ public final class BlobRepair implements ReplicaProcessor {
     static final int FETCH_BYTES_MAX = 8 << 20;
 
     /**
-     * How long to wait for a disconnected member, which may have intact copies, before declaring blobs lost. The wait
-     * restarts whenever a peer link comes up or goes down.
+     * How long to wait for a disconnected member, which may have intact copies, before declaring blobs lost. Other links
+     * do not restart the wait, because a peer whose snapshot fails on a damaged blob reconnects again and again.
      */
     static final int ABSENT_PEER_WAIT_MILLIS = 5_000;
 
@@ -63,7 +63,9 @@ public final class BlobRepair implements ReplicaProcessor {
     /** All connected peers, including those of older releases. */
     private final Map<PeerId, Long> links = new TreeMap<>();
 
-    private long linksChangedTick;
+    /** For each disconnected member, the ticks for which a quorum has been connected without it. */
+    private final Map<PeerId, Long> absentTicks = new TreeMap<>();
+
     private boolean fetching;
 
     public BlobRepair(ReplicaContext context, Consumer<ReplicaEffect> effects) {
@@ -73,7 +75,7 @@ public final class BlobRepair implements ReplicaProcessor {
 
     public void linkUp(Input.LinkUp up) {
         links.put(up.peer(), up.link());
-        linksChangedTick = context.tick;
+        absentTicks.remove(up.peer());
         sources.remove(up.peer());
         if (up.supportedVersion() >= SemanticsVersion.REPAIR) {
             Source source = new Source(up.link(), new ArrayDeque<>(damaged));
@@ -85,7 +87,6 @@ public final class BlobRepair implements ReplicaProcessor {
     public void linkDown(Input.LinkDown down) {
         if (links.remove(down.peer(), down.link())) {
             sources.remove(down.peer());
-            linksChangedTick = context.tick;
         }
     }
 
@@ -122,6 +123,11 @@ public final class BlobRepair implements ReplicaProcessor {
 
     @Override
     public void tick() {
+        for (PeerId member : context.config.ensemble().others()) {
+            if (!links.containsKey(member) && reachesQuorum()) {
+                absentTicks.merge(member, 1L, Long::sum);
+            }
+        }
         if (!lost.isEmpty() && context.tick % context.ticksOf(RETRY_MILLIS) == 0) {
             sources.values().stream()
                     .filter(source -> source.unasked.isEmpty())
@@ -161,18 +167,25 @@ public final class BlobRepair implements ReplicaProcessor {
 
     /**
      * Whether enough peers were asked to declare the damaged blobs lost. This is true if all peers are connected. It is
-     * also true if a quorum is connected and the links have been stable for a while. Without a quorum the result is
+     * also true if a quorum is connected and the other peers have been absent for a while. Without a quorum the result is
      * false: this peer serves no clients then, so waiting costs nothing.
      */
     private boolean hasQueriedEnoughPeers() {
         if (links.keySet().containsAll(context.config.ensemble().others())) {
             return true;
         }
+        int waitTicks = context.ticksOf(ABSENT_PEER_WAIT_MILLIS);
+        return reachesQuorum()
+                && context.config.ensemble().others().stream()
+                        .allMatch(member ->
+                                links.containsKey(member) || absentTicks.getOrDefault(member, 0L) >= waitTicks);
+    }
+
+    private boolean reachesQuorum() {
         JointConfig members = context.broadcast.members();
         Quorum quorum = members == null ? context.config.ensemble().quorum() : members.quorum();
         PeerId self = context.config.ensemble().self();
-        return quorum.isReachedWhere(peer -> peer.equals(self) || links.containsKey(peer))
-                && context.tick - linksChangedTick >= context.ticksOf(ABSENT_PEER_WAIT_MILLIS);
+        return quorum.isReachedWhere(peer -> peer.equals(self) || links.containsKey(peer));
     }
 
     /**

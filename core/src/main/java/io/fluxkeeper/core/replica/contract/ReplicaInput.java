@@ -9,6 +9,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.repair.RewriteProgress;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.value.BlobRef;
@@ -252,7 +253,9 @@ public sealed interface ReplicaInput {
         public static ChangesRead of(StateChunk chunk) {
             Map<String, byte[]> rows = new HashMap<>();
             for (int i = 0; i < chunk.keys().size(); i++) {
-                rows.put(chunk.keys().get(i), chunk.values().get(i));
+                if (!BlockPlaceholder.matches(chunk.values().get(i))) {
+                    rows.put(chunk.keys().get(i), chunk.values().get(i));
+                }
             }
             return new ChangesRead(rows);
         }

@@ -38,6 +38,7 @@ public final class SpaceReclaimer implements ReplicaProcessor {
     private long znodes;
     private int pending;
     private long dueTick;
+    private long lostBlocksDueTick;
 
     public SpaceReclaimer(ReplicaContext context, LeaderSequencer sequencer) {
         this.context = context;
@@ -46,6 +47,7 @@ public final class SpaceReclaimer implements ReplicaProcessor {
 
     @Override
     public void tick() {
+        dropLostUndoBlocks();
         boolean deleted = context.state.znodeCount() < znodes;
         znodes = context.state.znodeCount();
         if (!context.isLeading() || context.broadcast.hasDiskSpace()) {
@@ -61,6 +63,16 @@ public final class SpaceReclaimer implements ReplicaProcessor {
             }
             pending--;
             dueTick = context.tick + context.ticksOf(INTERVAL_MILLIS);
+        }
+    }
+
+    /** Dropping a lost block raises its horizon, so that readers learn how far back the past reaches. */
+    private void dropLostUndoBlocks() {
+        if (context.isLeading() && context.tick >= lostBlocksDueTick) {
+            List<String> lost = context.state.undo().lostBlocks();
+            if (!lost.isEmpty() && giveUp(lost)) {
+                lostBlocksDueTick = context.tick + context.ticksOf(INTERVAL_MILLIS);
+            }
         }
     }
 

@@ -95,6 +95,10 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, checkers, edits, withBlobs ? 15_500_001 : 5_500_001);
     }
 
+    Mutant whereTheQuorumNeedsASnapshot() {
+        return new Mutant(name, checkers, edits, 5_750_000);
+    }
+
     Mutant whereLinksStall() {
         return new Mutant(name, checkers, edits, 400_000);
     }

@@ -52,8 +52,8 @@ final class RepairMutants {
                             "rewrite: rows are read before the dirty ones are flushed",
                             IN_PLACE,
                             "replica/RewriteProcessor",
-                            "checkpointer.flushAll(effects.get());",
-                            "")
+                            "wanted = null;\n            checkpointer.flushAll(effects.get());",
+                            "wanted = null;")
                     .whereRunningPeersAreDamaged(false),
             Mutant.of(
                             "rewrite: the file is finished with blocks ahead of its checkpoint",
@@ -73,11 +73,35 @@ final class RepairMutants {
                             "rewrite: a block without any copy is awaited for ever",
                             IN_PLACE,
                             "replica/RewriteProcessor",
-                            "!missingBlocks.isEmpty() &&",
-                            "false &&")
+                            "if (!missingBlocks.isEmpty())",
+                            "if (false)")
                     .whereRunningPeersAreDamaged(false));
 
-    static final List<Mutant> ALL = Stream.of(OF_EXACT_REPAIR, List.of(NO_SALVAGE), OF_REWRITES)
+    private static final String SERVES = "an intact majority serves";
+
+    private static final List<Mutant> WITHOUT_QUORUM = Stream.of(
+                    Mutant.of(
+                            "no quorum: only a quorum can give up a block",
+                            SERVES,
+                            "replica/RewriteProcessor",
+                            "++fetchTicks >= context.ticksOf(PLACEHOLDER_WAIT_MILLIS)",
+                            "false"),
+                    Mutant.of(
+                            "no quorum: a graceful stop waits for a lost block",
+                            SERVES,
+                            "replica/RewriteProcessor",
+                            ": afterRewrite != null",
+                            ": false"),
+                    Mutant.of(
+                            "no quorum: every new link restarts the wait for a lost blob",
+                            SERVES,
+                            "replica/blob/BlobRepair",
+                            "absentTicks.remove(up.peer());",
+                            "absentTicks.clear();"))
+            .map(Mutant::whereTheQuorumNeedsASnapshot)
+            .toList();
+
+    static final List<Mutant> ALL = Stream.of(OF_EXACT_REPAIR, List.of(NO_SALVAGE), OF_REWRITES, WITHOUT_QUORUM)
             .flatMap(List::stream)
             .toList();
 
