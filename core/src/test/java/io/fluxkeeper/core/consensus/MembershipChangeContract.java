@@ -3,7 +3,10 @@ package io.fluxkeeper.core.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,7 +40,10 @@ public abstract class MembershipChangeContract {
 
     /** Creates a serving ensemble of {@code members} peers; the remaining peers are down and empty. */
     private BroadcastCluster serving(int peers, int members) {
-        BroadcastCluster cluster = cluster(peers);
+        return start(cluster(peers), members);
+    }
+
+    private static BroadcastCluster start(BroadcastCluster cluster, int members) {
         cluster.greets = true;
         int[] ids = IntStream.rangeClosed(1, members).toArray();
         configure(cluster, peers(ids), ids);
@@ -79,6 +85,14 @@ public abstract class MembershipChangeContract {
         cluster.connectAll();
     }
 
+    /** Passes all peers a member list in which every peer that is not a voter is an observer. */
+    private static void writeWithObservers(BroadcastCluster cluster, TreeSet<PeerId> voters) {
+        TreeMap<PeerId, String> places = new TreeMap<>();
+        cluster.ids.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
+        cluster.hosts().forEach(host -> host.handle(new Input.MemberListStored(voters, places)));
+        cluster.connectAll();
+    }
+
     @Test
     void electionDoesNotWaitForARemovedLeadersVote() {
         BroadcastCluster cluster = serving(3, 3);
@@ -97,10 +111,7 @@ public abstract class MembershipChangeContract {
     void anObserverDoesNotDelayAnElection() {
         BroadcastCluster observed = serving(4, 3);
         restart(observed, peers(1, 2, 3, 4), 4);
-        TreeMap<PeerId, String> places = new TreeMap<>();
-        observed.ids.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
-        observed.hosts().forEach(host -> host.handle(new Input.MemberListStored(peers(1, 2, 3), places)));
-        observed.connectAll();
+        writeWithObservers(observed, peers(1, 2, 3));
         observed.runUntil("the observer serves", observed::allServe);
         observed.ticks(100);
 
@@ -137,6 +148,45 @@ public abstract class MembershipChangeContract {
         cluster.crash(cluster.host(3));
         cluster.runUntil("2 and 4 serve", () -> served(cluster, 2, 4));
         commit(cluster, "b");
+    }
+
+    /** The new voters need only the entries from before the change, so a majority of the old ones must commit nothing later. */
+    @Test
+    void aWriteDuringTheJointConfigurationIsNotCommittedEarlyByTheOldVoters() {
+        BroadcastCluster cluster = cluster(5);
+        cluster.version = SemanticsVersion.EARLY_COMMIT;
+        start(cluster, 3);
+        BroadcastHost leader = cluster.leader();
+        BroadcastHost follower = cluster.follower();
+        List<BroadcastHost> joining = List.of(cluster.host(4), cluster.host(5));
+        TreeSet<PeerId> next = peers(leader.id().value(), 4, 5);
+        joining.forEach(host -> restart(cluster, peers(1, 2, 3, 4, 5), host.id().value()));
+        writeWithObservers(cluster, peers(1, 2, 3));
+        cluster.runUntil(
+                "all have caught up",
+                () -> cluster.allServe()
+                        && joining.stream().allMatch(host -> host.disk().membership() == Membership.FOUNDED));
+        writeWithObservers(cluster, next);
+        cluster.settle();
+        joining.forEach(host -> host.diskHeld = true);
+        cluster.ticks(2);
+        assertThat(leader.broadcast().members().proposed()).hasSize(1);
+
+        cluster.swallowed = (to, message) -> !to.equals(leader.id())
+                && !to.equals(follower.id())
+                && message.lane() == PeerMessage.Lane.LOG
+                && !(message instanceof MembershipState);
+        Zxid stored = cluster.commit("only on two old voters");
+        assertThat(follower.broadcast().lastLogged()).isEqualTo(stored);
+        joining.forEach(host -> host.diskHeld = false);
+        cluster.runUntil("the change is committed", () -> settled(cluster, next, 4, 5));
+        cluster.crash(leader);
+        cluster.isolate(follower);
+        cluster.swallowed = (to, message) -> false;
+        cluster.runUntil("the new voters serve", () -> served(cluster, 4, 5));
+        commit(cluster, "by the new voters");
+
+        assertThat(follower.applied()).isEmpty();
     }
 
     @Test

@@ -46,6 +46,11 @@ final class Checkers implements Checker {
     }
 
     @Override
+    public void proposed(PeerId leader, Zxid zxid, JointConfig members) {
+        tell(checker -> checker.proposed(leader, zxid, members));
+    }
+
+    @Override
     public void installed(PeerId peer, Zxid zxid) {
         tell(checker -> checker.installed(peer, zxid));
     }

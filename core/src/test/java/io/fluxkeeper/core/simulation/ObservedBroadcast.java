@@ -31,7 +31,11 @@ final class ObservedBroadcast implements AtomicBroadcast {
 
     @Override
     public @Nullable Zxid propose(byte[] payload, Effects effects) {
-        return observed.propose(payload, new Tap(effects));
+        Zxid zxid = observed.propose(payload, new Tap(effects));
+        if (zxid != null && members() != null) {
+            simulation.checkers().proposed(self, zxid, members());
+        }
+        return zxid;
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.fluxkeeper.core.simulation.check.DurableBeforeMessage;
 import io.fluxkeeper.core.simulation.check.Ephemerals;
 import io.fluxkeeper.core.simulation.check.EpochQuorums;
 import io.fluxkeeper.core.simulation.check.EqualDigests;
+import io.fluxkeeper.core.simulation.check.JointQuorums;
 import io.fluxkeeper.core.simulation.check.LeaderCompleteness;
 import io.fluxkeeper.core.simulation.check.Model;
 import io.fluxkeeper.core.simulation.check.MultiAtomic;
@@ -210,6 +211,7 @@ final class Simulation {
         if (algorithm == Algorithm.ZAB) {
             all.add(new LeaderCompleteness());
             all.add(new EpochQuorums());
+            all.add(new JointQuorums(disks));
         } else {
             all.add(new BallotRules(disks));
             all.add(new ChosenSlots(disks));

@@ -19,6 +19,9 @@ public interface Checker {
     /** A peer has adopted this configuration, possibly before persisting it. */
     default void knows(PeerId peer, JointConfig members) {}
 
+    /** A leader has proposed an entry in this configuration. */
+    default void proposed(PeerId leader, Zxid zxid, JointConfig members) {}
+
     /** A peer has installed a snapshot. */
     default void installed(PeerId peer, Zxid zxid) {}
 

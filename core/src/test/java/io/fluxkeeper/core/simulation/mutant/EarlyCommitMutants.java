@@ -34,6 +34,16 @@ final class EarlyCommitMutants {
                             "(peer.voterTracker.quorum().voters().size() <= 3)")
                     .whereMembersAreWritten(),
             Mutant.of(
+                            "early commit: a joint configuration counts like the old one",
+                            UNCOMMITTED,
+                            LEADER,
+                            PAIR,
+                            "(peer.voterTracker.members() == null ? peer.voterTracker.quorum()"
+                                    + " : new io.fluxkeeper.core.consensus.membership.Quorum("
+                                    + "peer.voterTracker.members().committed().peers()))"
+                                    + ".isReachedWhere(voter -> voter.equals(id) || voter.equals(peer.self()))")
+                    .whereMembersAreWritten(),
+            Mutant.of(
                     "early commit: a peer without a vote counts",
                     UNCOMMITTED,
                     LEADER,
@@ -59,24 +69,12 @@ final class EarlyCommitMutants {
                     "peer.log.commit(Zxid.min(leaderStored, peer.log.durable()));",
                     "if (isServing() && leaderStored.isAfter(Zxid.ZERO)) { peer.log.commit(peer.log.durable()); }"));
 
-    /** The first mutant is in shared code, but only the checker of Multi-Paxos knows in which configuration a value was chosen. */
-    static final List<Mutant> OF_PAXOS = List.of(
-            Mutant.of(
-                            "early commit: a joint configuration counts like the old one",
-                            UNCOMMITTED,
-                            LEADER,
-                            PAIR,
-                            "(peer.voterTracker.members() == null ? peer.voterTracker.quorum()"
-                                    + " : new io.fluxkeeper.core.consensus.membership.Quorum("
-                                    + "peer.voterTracker.members().committed().peers()))"
-                                    + ".isReachedWhere(voter -> voter.equals(id) || voter.equals(peer.self()))")
-                    .whereMembersAreWritten(),
-            Mutant.of(
-                    "early commit: a Paxos follower takes a proposal for the report",
-                    UNCOMMITTED,
-                    "consensus/paxos/PaxosFollowing",
-                    "Zxid.min(leaderStored, peer.log.durableRunEnd())",
-                    "leaderStored.isAfter(Zxid.ZERO) ? peer.log.durableRunEnd() : Zxid.ZERO"));
+    static final List<Mutant> OF_PAXOS = List.of(Mutant.of(
+            "early commit: a Paxos follower takes a proposal for the report",
+            UNCOMMITTED,
+            "consensus/paxos/PaxosFollowing",
+            "Zxid.min(leaderStored, peer.log.durableRunEnd())",
+            "leaderStored.isAfter(Zxid.ZERO) ? peer.log.durableRunEnd() : Zxid.ZERO"));
 
     private EarlyCommitMutants() {}
 }
