@@ -352,7 +352,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             if (isStaleLink(received.from(), received.link())) {
                 return;
             }
-            peer.leaderTimeout().heard(received.from(), peer.now());
+            peer.leaderTimeout().heard(received.from(), received.message().lane(), peer.now());
             if (received.message() instanceof MembershipState membershipState) {
                 peer.onMembershipState(received.from(), membershipState);
                 onMembershipState(received.from());

@@ -1,6 +1,8 @@
 package io.fluxkeeper.core.consensus.health;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.PeerMessage;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,22 +16,28 @@ public final class LeaderTimeout {
     /** How long a pause is remembered, which is an hour by default. Later leaders have the same heap and load. */
     static final int MEMORY_TICKS = 72_000;
 
+    private record Pause(long ticks, long endedAt) {}
+
+    private final int pingTicks;
     private final int min;
     private final int max;
 
     private @Nullable PeerId leader;
     private long followedSince;
     private long heardAt;
+    /** The latest time at which a running leader sends its next ping. Its silence until then may be mere idleness. */
+    private long pingDueAt;
 
     /** The leader that timed out and has been silent since. */
     private @Nullable PeerId suspect;
 
     private long suspectHeardAt;
 
-    private long longestPause;
-    private long longestPauseAt;
+    /** The remembered pauses that no later one has equalled, oldest and longest first. There is at most one of each length. */
+    private final ArrayDeque<Pause> pauses = new ArrayDeque<>();
 
-    public LeaderTimeout(int min, int max) {
+    public LeaderTimeout(int pingTicks, int min, int max) {
+        this.pingTicks = pingTicks;
         this.min = min;
         this.max = max;
     }
@@ -41,15 +49,18 @@ public final class LeaderTimeout {
             followedSince = now;
             heardAt = now;
         }
-        if (now - longestPauseAt > MEMORY_TICKS) {
-            longestPause = 0;
+        while (!pauses.isEmpty() && now - pauses.getFirst().endedAt() > MEMORY_TICKS) {
+            pauses.removeFirst();
         }
     }
 
-    public void heard(PeerId from, long now) {
+    public void heard(PeerId from, PeerMessage.Lane lane, long now) {
         if (from.equals(leader)) {
             paused(now - heardAt, now);
             heardAt = now;
+            if (lane == PeerMessage.Lane.LIVE) {
+                pingDueAt = now + pingTicks;
+            }
         }
         if (from.equals(suspect)) {
             suspect = null;
@@ -59,16 +70,20 @@ public final class LeaderTimeout {
 
     /** A silence beyond the longest timeout was a failure, which no timeout would have avoided. */
     private void paused(long ticks, long now) {
-        if (ticks >= longestPause && ticks <= max) {
-            longestPause = ticks;
-            longestPauseAt = now;
+        if (ticks > 0 && ticks <= max) {
+            while (!pauses.isEmpty() && pauses.getLast().ticks() <= ticks) {
+                pauses.removeLast();
+            }
+            pauses.addLast(new Pause(ticks, now));
         }
     }
 
     /** Whether the leader has been silent for too long. If so, it is a suspect until it is heard again. */
     public boolean expired(PeerId silent, long lastHeardAt, long now) {
         boolean proven = silent.equals(leader) && now - followedSince >= PROBATION_TICKS;
-        long timeout = proven ? Math.max(min, Math.min(max, longestPause * 3 / 2)) : max;
+        long shortest = min + Math.max(0, pingDueAt - lastHeardAt);
+        long learned = pauses.isEmpty() ? 0 : pauses.getFirst().ticks() * 3 / 2;
+        long timeout = proven ? Math.min(max, Math.max(shortest, learned)) : max;
         if (now - lastHeardAt <= timeout) {
             return false;
         }

@@ -67,7 +67,7 @@ final class PaxosPeer extends LinkedPeer {
                 bootstrap,
                 recovered,
                 RECOVERY_TIMEOUTS * timing.initTicks(),
-                new LeaderTimeout(timing.syncTicksMin(), timing.syncTicks()));
+                new LeaderTimeout(timing.pingTicks(), timing.syncTicksMin(), timing.syncTicks()));
         this.timing = timing;
         this.limits = limits;
         this.random = random;

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
  * @param stateTransferTicksMax how long a snapshot transfer may go without progress
  * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
- * @param syncTicksMin a follower's heartbeat timeout while its leaders have been punctual
+ * @param syncTicksMin how long a follower waits for an overdue heartbeat while its leaders have been punctual
  */
 public record PaxosTiming(
         int pingTicks,

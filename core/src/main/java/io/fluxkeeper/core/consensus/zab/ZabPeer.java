@@ -86,7 +86,7 @@ final class ZabPeer extends LinkedPeer {
                 new Bootstrap(ensemble, founders, recovered.membership(), recovered.ensembleId(), freshEnsembleId),
                 recovered,
                 RECOVERY_TIMEOUTS * timing.initTicks(),
-                new LeaderTimeout(timing.syncTicksMin(), timing.syncTicks()));
+                new LeaderTimeout(timing.pingTicks(), timing.syncTicksMin(), timing.syncTicks()));
         this.timing = timing;
         this.limits = limits;
         epochsSkipped = (int) (freshEnsembleId >>> RANDOM_BITS_AT & EPOCHS_SKIPPED_MAX);
