@@ -8,6 +8,8 @@ import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.protocol.RecipeItem;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 import io.fluxkeeper.core.simulation.check.Call;
@@ -108,6 +110,11 @@ final class Checkers implements Checker {
     @Override
     public void answered(Call call) {
         tell(checker -> checker.answered(call));
+    }
+
+    @Override
+    public void received(RecipeRequest stream, RecipeItem item) {
+        tell(checker -> checker.received(stream, item));
     }
 
     @Override

@@ -40,6 +40,8 @@ final class ClientWatch {
     private long came;
     /** Whether each event must arrive before any reply that reflects its change. */
     private boolean live;
+    /** The demand with which the peer produced items that still wait for a blob. Later demand cannot have kept the watch live. */
+    private long demandOfHeldItems = Long.MAX_VALUE;
 
     /** @param position null to start from now */
     ClientWatch(Model model, String path, WatchScope scope, boolean observes, @Nullable ChangePosition position) {
@@ -115,8 +117,14 @@ final class ClientWatch {
         known = asked;
     }
 
+    /** Called when the peer ends a batch with items that may be waiting for a blob. */
+    void itemsHeld() {
+        demandOfHeldItems = Math.min(demandOfHeldItems, known);
+    }
+
     /** Called when the peer has performed the effects of everything up to {@code applied}. */
     void effectsDone(boolean waitsForStore, Zxid applied) {
+        demandOfHeldItems = Long.MAX_VALUE;
         live = isSubscribed() && started && known > came && !waitsForStore && !isAheadOf(applied);
     }
 
@@ -161,7 +169,7 @@ final class ClientWatch {
                     ? new ChangePosition(changed.zxid(), changed.ordinal() + 1, changed.history())
                     : ChangePosition.after(item.zxid(), item.history());
         }
-        if (came >= known) {
+        if (came >= Math.min(known, demandOfHeldItems)) {
             live = false;
         }
     }

@@ -251,7 +251,7 @@ final class OperationMix {
     }
 
     /** Returns a unique value. */
-    private byte[] value() {
+    byte[] value() {
         return value((long) client << 32 | ++values);
     }
 

@@ -55,6 +55,7 @@ final class SimulatedClient {
     private final int patienceTicks;
 
     private final OperationMix mix;
+    private final RecipeMix recipes;
     private final List<ClientWatch> watches;
 
     /**
@@ -102,6 +103,7 @@ final class SimulatedClient {
                 simulation.isRich(),
                 simulation.hasLargeValues(),
                 random.split());
+        this.recipes = new RecipeMix(simulation, mix::value, random);
         WatchScope scope = WatchScope.values()[random.nextInt(3)];
         String path = scope == WatchScope.ZNODE ? OperationMix.REGISTER + "0" : random.nextBoolean() ? "/e" : "/c1";
         this.watches = List.of(
@@ -112,14 +114,17 @@ final class SimulatedClient {
 
     /** Whether the client has finished its work and received all events for its watches. */
     boolean isDone() {
-        return done >= writes && pending.isEmpty() && watches.stream().allMatch(ClientWatch::isComplete);
+        return done >= writes
+                && pending.isEmpty()
+                && watches.stream().allMatch(ClientWatch::isComplete)
+                && streams().stream().allMatch(ClientRecipeStream::isComplete);
     }
 
     @Override
     public String toString() {
         return "client " + number + " at " + peer + " attached " + attached + " by " + connection + " of " + session
                 + ": sent " + sent + " acknowledged " + acked + ", " + done + " of " + writes + " done, watches "
-                + watches + (renumbers ? ", renumbers" : "");
+                + watches + ", streams " + streams() + (renumbers ? ", renumbers" : "");
     }
 
     boolean owns(long aConnection) {
@@ -128,6 +133,10 @@ final class SimulatedClient {
 
     List<ClientWatch> watches() {
         return watches;
+    }
+
+    List<ClientRecipeStream> streams() {
+        return recipes.streams();
     }
 
     boolean isAt(PeerId id) {
@@ -207,6 +216,11 @@ final class SimulatedClient {
             writeMore();
             readSome();
         }
+        for (ClientRecipeStream stream : streams()) {
+            if (random.nextBoolean()) {
+                stream.subscribeIfNeeded(at(), connection);
+            }
+        }
         for (ClientWatch watch : watches) {
             if (!watch.isSubscribed() && random.nextInt(4) == 0) {
                 subscribe(watch);
@@ -242,12 +256,19 @@ final class SimulatedClient {
         WriteStamp stamp = new WriteStamp(session, cxid, Math.min(acked, cxid - 1));
         boolean closes = !simulation.isHealing() && random.nextInt(60) == 0;
         closing = closes;
-        Call call = call(closes ? new ClientRequest.CloseSession(stamp) : mix.write(stamp), simulation.now(), false);
+        Call call = call(closes ? new ClientRequest.CloseSession(stamp) : nextWrite(stamp), simulation.now(), false);
         pending.put(cxid, call);
         return call;
     }
 
+    private ClientRequest nextWrite(WriteStamp stamp) {
+        return simulation.hasRecipes() && random.nextInt(3) > 0 ? recipes.write(stamp) : mix.write(stamp);
+    }
+
     private void readSome() {
+        if (simulation.hasRecipes() && random.nextInt(10) == 0) {
+            request(call(recipes.readPast(readStamp(), seen), simulation.now(), false), false);
+        }
         if (random.nextInt(3) == 0) {
             ReadStamp stamp = readStamp();
             ClientRequest.ReadRequest read =
@@ -351,12 +372,14 @@ final class SimulatedClient {
         congested = false;
         resendAt = 0;
         watches.forEach(ClientWatch::lost);
+        streams().forEach(ClientRecipeStream::disconnected);
     }
 
     private void sessionOver() {
         simulation.trace().event("client " + number, seen.value(), () -> session + " is over");
         session = null;
         pending.clear();
+        streams().clear();
         answered.clear();
         sent = 0;
         acked = 0;
@@ -406,6 +429,8 @@ final class SimulatedClient {
     private static boolean isNoOutcome(Call call, ServerReply.Refused refused) {
         return switch (refused.code()) {
             case TREE_FULL -> call.stamp() == null;
+            case SYSTEM_ERROR -> !(call.request() instanceof ClientRequest.GetPast); // an undo block may be lost
+
             case NO_NODE,
                     NODE_EXISTS,
                     BAD_VERSION,
@@ -415,6 +440,7 @@ final class SimulatedClient {
                     QUOTA_EXCEEDED,
                     REPLY_TOO_LARGE, // when returning the previous value; the model predicts this
                     UNIMPLEMENTED,
+                    PAST_INCOMPLETE,
                     BAD_ARGUMENTS -> false;
             default -> true;
         };
@@ -427,6 +453,7 @@ final class SimulatedClient {
         heartbeatAt = 0;
         if (renumbers && sent > opened.lastCxid()) {
             pending.tailMap(opened.lastCxid(), false).clear();
+            streams().removeIf(stream -> stream.request().stamp().cxid() > opened.lastCxid());
             sent = Math.max(opened.lastCxid(), acked);
             closing = false;
         }
@@ -456,6 +483,7 @@ final class SimulatedClient {
             return;
         }
         done++;
+        streams().forEach(stream -> stream.written(stamp, reply));
         answered.add(stamp.cxid());
         while (answered.remove(acked + 1)) {
             acked++;

@@ -13,8 +13,10 @@ import io.fluxkeeper.core.consensus.paxos.PaxosMessage;
 import io.fluxkeeper.core.consensus.zab.ZabMessage;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -30,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -62,6 +65,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
 
     /** Connections with subscriptions, which their clients may have abandoned without closing them. */
     private final SortedSet<Long> watching = new TreeSet<>();
+
+    /** How many lock and consumer streams each open connection has subscribed. */
+    private final Map<Long, Integer> recipeStreams = new TreeMap<>();
 
     private @Nullable Replica replica;
     private @Nullable SimulatedStoreThread transfers;
@@ -222,7 +228,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                         bounds,
                         "simulated",
                         false,
-                        simulation.hasBusyStores() ? LargeValues.FOLDS : CheckpointBounds.DEFAULT),
+                        simulation.hasBusyStores() ? LargeValues.FOLDS : CheckpointBounds.DEFAULT,
+                        new PeerAccess(false, false, true, simulation.hasRecipes())),
                 new ObservedBroadcast(simulation.newBroadcast(ensemble, recovered.log()), simulation, id),
                 recovered.state(),
                 recovered.lastBatch(),
@@ -298,6 +305,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         effectsLeft = -1;
         mailbox.clear();
         links.clear();
+        recipeStreams.clear();
         transfers = null;
         replica = null;
         incarnation++;
@@ -449,6 +457,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         long now = simulation.wallClock() + clockOffset;
         while (!mailbox.isEmpty()) {
             simulation.step();
+            countRecipeStreams(mailbox.element());
             replica.handle(mailbox.poll(), now, effects);
         }
         replica.endOfBatch(effects);
@@ -470,9 +479,25 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             if (!replica.hasMoreToDo()) {
                 simulation.effectsDone(this);
             } else {
+                if (values.areUnderWay()) {
+                    simulation.itemsHeld(this);
+                }
                 wakeUp();
             }
         }
+    }
+
+    private void countRecipeStreams(ReplicaInput input) {
+        if (input instanceof ReplicaInput.Subscribed stream && stream.request() instanceof RecipeRequest) {
+            recipeStreams.merge(stream.connection(), 1, Integer::sum);
+        } else if (input instanceof ReplicaInput.ConnectionClosed closed) {
+            recipeStreams.remove(closed.connection());
+        }
+    }
+
+    /** The most lock and consumer streams that can be open here. */
+    int recipeStreams() {
+        return recipeStreams.values().stream().mapToInt(Integer::intValue).sum();
     }
 
     /** Runs the action; a disk failure crashes the process. */

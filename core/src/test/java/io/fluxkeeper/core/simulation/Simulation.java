@@ -12,6 +12,7 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -22,6 +23,7 @@ import io.fluxkeeper.core.simulation.check.BallotRules;
 import io.fluxkeeper.core.simulation.check.Call;
 import io.fluxkeeper.core.simulation.check.Checker;
 import io.fluxkeeper.core.simulation.check.ChosenSlots;
+import io.fluxkeeper.core.simulation.check.Claims;
 import io.fluxkeeper.core.simulation.check.CommittedIsDurable;
 import io.fluxkeeper.core.simulation.check.CommittedLog;
 import io.fluxkeeper.core.simulation.check.DeposedLeaders;
@@ -31,12 +33,14 @@ import io.fluxkeeper.core.simulation.check.EpochQuorums;
 import io.fluxkeeper.core.simulation.check.EqualDigests;
 import io.fluxkeeper.core.simulation.check.JointQuorums;
 import io.fluxkeeper.core.simulation.check.LeaderCompleteness;
+import io.fluxkeeper.core.simulation.check.LockHolders;
 import io.fluxkeeper.core.simulation.check.Model;
 import io.fluxkeeper.core.simulation.check.MultiAtomic;
 import io.fluxkeeper.core.simulation.check.OneLeader;
 import io.fluxkeeper.core.simulation.check.OnePromise;
 import io.fluxkeeper.core.simulation.check.OnlyVotersLead;
 import io.fluxkeeper.core.simulation.check.ParentCounts;
+import io.fluxkeeper.core.simulation.check.PastPages;
 import io.fluxkeeper.core.simulation.check.QueueBounds;
 import io.fluxkeeper.core.simulation.check.ReadIndexCoverage;
 import io.fluxkeeper.core.simulation.check.Reads;
@@ -77,6 +81,8 @@ final class Simulation {
     private static final int FIRST_IN_LINE = 11;
 
     private final long seed;
+    private final long givenSeed;
+    private final boolean recipes;
     private final boolean large;
     private final Algorithm algorithm;
     private final SimulationOptions options;
@@ -100,6 +106,7 @@ final class Simulation {
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<FifoClient> clientsInLine = new ArrayList<>();
+    private final List<ReadOnlyClient> readOnlyClients = new ArrayList<>();
     private final Model model;
     private final OneLeader oneLeader = new OneLeader();
     private final Registers registers = new Registers(OperationMix.REGISTER);
@@ -149,8 +156,11 @@ final class Simulation {
 
     /** @param text whether to record a readable trace; each line is also passed to {@code reader} */
     Simulation(String consensus, long given, boolean text, Consumer<String> reader) {
-        large = given >= LargeValues.FIRST_SEED;
-        seed = large ? given - LargeValues.FIRST_SEED : given;
+        givenSeed = given;
+        recipes = given >= RecipeMix.FIRST_SEED;
+        long plain = recipes ? given - RecipeMix.FIRST_SEED : given;
+        large = plain >= LargeValues.FIRST_SEED;
+        seed = large ? plain - LargeValues.FIRST_SEED : plain;
         algorithm = Broadcasts.algorithm(consensus);
         SplittableRandom random = new SplittableRandom(seed);
         // A separate root, so that optional features do not change the random streams of seeds that lack them.
@@ -187,6 +197,10 @@ final class Simulation {
         for (int i = 0; i < inLine(seed); i++) {
             clientsInLine.add(new FifoClient(this, FIRST_IN_LINE + i, added.split()));
         }
+        if (recipes) {
+            clockAhead = DAY; // a clock that jumps back must not give a queue element a due time before 1970
+            peers.values().forEach(peer -> readOnlyClients.add(new ReadOnlyClient(this, peer, added.split())));
+        }
         elections = random.split();
         List<Checker> all = new ArrayList<>(List.of(
                 new CommittedLog(this::executed),
@@ -203,10 +217,13 @@ final class Simulation {
                 new Reads(model),
                 new Sessions(model),
                 new Ephemerals(),
+                new LockHolders(model),
+                new Claims(model),
+                new PastPages(model),
                 new SequentialNames(model),
                 new MultiAtomic(OperationMix.PAIR),
                 new ParentCounts(),
-                new QueueBounds(),
+                new QueueBounds(id -> peers.get(id).recipeStreams()),
                 registers));
         if (algorithm == Algorithm.ZAB) {
             all.add(new LeaderCompleteness());
@@ -318,7 +335,7 @@ final class Simulation {
 
     private Result result() {
         return new Result(
-                givenSeed(),
+                givenSeed,
                 tick,
                 steps,
                 faults.crashes(),
@@ -337,14 +354,14 @@ final class Simulation {
     /** Runs a second ensemble, whose history is either unrelated or forks from this one at some point. */
     private Simulation otherHistory() {
         boolean copied = seed / OTHER_HISTORIES % 2 == 0;
-        Simulation other = new Simulation(algorithm.toString(), copied ? givenSeed() : ~seed);
+        Simulation other = new Simulation(algorithm.toString(), copied ? givenSeed : ~seed);
         int ticks = options.faultTicks();
         other.peers.values().forEach(SimulatedPeer::start);
         while (other.tick < ticks) {
             other.oneTick();
             other.faults.cause();
             if (copied && other.tick == ticks / 2) {
-                other.clockAhead = DAY; // a backup is restored some time after it was taken
+                other.clockAhead += DAY; // a backup is restored some time after it was taken
             }
         }
         return other;
@@ -375,6 +392,7 @@ final class Simulation {
         if (!acceptedLoss.isParted()) {
             clients.forEach(SimulatedClient::tick);
             clientsInLine.forEach(FifoClient::tick);
+            readOnlyClients.forEach(ReadOnlyClient::tick);
         }
         operator.tick();
         mistakes.tick();
@@ -470,7 +488,9 @@ final class Simulation {
 
             @Override
             public void emit(long connection, long subscription, List<WatchItem> items) {
-                if (!survivors.items(subscription, items)) {
+                if (items.get(0) instanceof RecipeItem) {
+                    withStream(subscription, stream -> items.forEach(item -> stream.receive((RecipeItem) item)));
+                } else if (!survivors.items(subscription, items)) {
                     withWatch(subscription, (client, watch) -> client.items(watch, items));
                 }
             }
@@ -481,6 +501,7 @@ final class Simulation {
                     peer.closeSilentConnections();
                 }
                 survivors.ended(subscription, why);
+                withStream(subscription, stream -> stream.failed(why.code()));
                 withWatch(subscription, (client, watch) -> watch.lost());
             }
 
@@ -488,6 +509,7 @@ final class Simulation {
             public void close(long connection, String reason) {
                 peer.take(new ReplicaInput.ConnectionClosed(connection));
                 writtenMembers.closed(peer, connection);
+                readOnlyClients.forEach(client -> client.closed(connection));
                 clients.stream().filter(c -> c.owns(connection)).forEach(SimulatedClient::gone);
                 clientsInLine.stream().filter(c -> c.owns(connection)).forEach(FifoClient::gone);
             }
@@ -495,6 +517,14 @@ final class Simulation {
             @Override
             public void endOfBatch() {}
         };
+    }
+
+    private void withStream(long subscription, Consumer<ClientRecipeStream> action) {
+        clients.stream()
+                .flatMap(client -> client.streams().stream())
+                .filter(stream -> stream.is(subscription))
+                .findFirst()
+                .ifPresent(action);
     }
 
     private interface WatchAction {
@@ -533,6 +563,12 @@ final class Simulation {
                 client.watches().forEach(ClientWatch::drained);
             }
         }
+    }
+
+    void itemsHeld(SimulatedPeer peer) {
+        clients.stream()
+                .filter(client -> client.isAt(peer.id))
+                .forEach(client -> client.watches().forEach(ClientWatch::itemsHeld));
     }
 
     void effectsDone(SimulatedPeer peer) {
@@ -634,8 +670,9 @@ final class Simulation {
         return large;
     }
 
-    private long givenSeed() {
-        return large ? seed + LargeValues.FIRST_SEED : seed;
+    /** Whether clients also use locks, queues, reads of the past and read-only connections. */
+    boolean hasRecipes() {
+        return recipes;
     }
 
     UpgradeOperator operator() {

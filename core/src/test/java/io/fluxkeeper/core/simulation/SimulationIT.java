@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
+import io.fluxkeeper.core.protocol.Operation;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -149,6 +154,39 @@ class SimulationIT {
             long first = LargeValues.FIRST_SEED + kind + 1;
             new SimulationRun(consensus, false, each -> {}).run(first, first + 3);
         }
+    }
+
+    /** Repeats other kinds of run with locks, queues, counters, purges, reads of the past and read-only connections. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void invariantsHoldWithRecipes(String consensus) throws InterruptedException {
+        for (long kind : List.of(
+                UpgradeOperator.FIRST_SEED,
+                DamageWithoutQuorum.FIRST_SEED,
+                MembershipOperator.FIRST_SEED,
+                Restores.FIRST_SEED,
+                LargeValues.FIRST_SEED + RunningDamage.FIRST_SEED)) {
+            long first = RecipeMix.FIRST_SEED + kind + 1;
+            new SimulationRun(consensus, false, each -> {}).run(first, first + 2);
+        }
+    }
+
+    @Test
+    void everyKindOfOperationSucceedsInSomeRun() {
+        Set<Class<?>> missing = kindsOf(Operation.class).collect(Collectors.toCollection(HashSet::new));
+        for (int run = 1; run <= 50 && !missing.isEmpty(); run++) {
+            Simulation simulation = new Simulation(CONSENSUS, RecipeMix.FIRST_SEED + OperationMix.RICH_SEED + run);
+            simulation.run();
+            missing.removeAll(simulation.model().succeededOperations());
+        }
+
+        assertThat(missing).isEmpty();
+    }
+
+    private static Stream<Class<?>> kindsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(SimulationIT::kindsOf)
+                : Stream.of(type);
     }
 
     /** Links stall or trickle in one direction while the clients only send heartbeats. */

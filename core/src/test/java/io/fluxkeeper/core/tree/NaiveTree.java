@@ -2,11 +2,16 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockDirectory;
+import io.fluxkeeper.core.layout.LockNodeName;
+import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.Previous;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -40,7 +45,7 @@ public final class NaiveTree {
     /** The first permission, with its path, that the writer lacked while ACLs were not enforced; null for none. */
     public @Nullable String lacked;
 
-    private NaiveAccess access = NaiveAccess.ALL;
+    NaiveAccess access = NaiveAccess.ALL;
 
     /**
      * One change.
@@ -129,8 +134,7 @@ public final class NaiveTree {
      */
     public @Nullable ErrorCode execute(
             List<Operation> operations, Zxid zxid, long timeMillis, SessionId session, int max, NaiveAccess writer) {
-        TreeMap<String, Row> before = new TreeMap<>();
-        rows.forEach((path, row) -> before.put(path, row.copy()));
+        TreeMap<String, Row> before = copyOfRows();
         begin();
         access = writer;
         for (int i = 0; i < operations.size(); i++) {
@@ -143,6 +147,27 @@ public final class NaiveTree {
             }
         }
         return null;
+    }
+
+    /** Claims a queue's next elements for a consumer. Returns the error code; null on success. */
+    public @Nullable ErrorCode claim(Transaction.Claim claim, Zxid zxid, long timeMillis, int max) {
+        TreeMap<String, Row> before = copyOfRows();
+        begin();
+        access = NaiveAccess.ALL;
+        Refusal refused = new NaiveRecipes(
+                        this, zxid, timeMillis, claim.session().value(), max)
+                .claim(QueueLayout.of(claim.queue()), claim.consumer(), claim.count());
+        if (refused != null) {
+            begin();
+            rows = before;
+        }
+        return refused == null ? null : refused.code;
+    }
+
+    private TreeMap<String, Row> copyOfRows() {
+        TreeMap<String, Row> copy = new TreeMap<>();
+        rows.forEach((path, row) -> copy.put(path, row.copy()));
+        return copy;
     }
 
     /** The first znode in the conditions that the reader may not read; null for none. */
@@ -189,7 +214,25 @@ public final class NaiveTree {
             }
         });
         owned.sort(null);
-        owned.forEach(path -> remove(path.value(), zxid.value()));
+        for (ZnodePath path : owned) {
+            remove(path.value(), zxid.value());
+            if (LockNodeName.of(path.name()) != null) {
+                pruneLock(path.parent(), zxid);
+            }
+        }
+    }
+
+    /** Deletes a lock's directory and its ancestors, as far as a lock created them and they are unused. */
+    void pruneLock(ZnodePath directory, Zxid zxid) {
+        Row row = get(directory.value());
+        boolean plain = row.acl == null && !row.container && row.ttl == 0;
+        if (plain
+                && row.creates > 0
+                && children(directory.value()).isEmpty()
+                && LockDirectory.isTemporary(stat(directory.value()))) {
+            remove(directory.value(), zxid.value());
+            pruneLock(directory.parent(), zxid);
+        }
     }
 
     /** @return whether the znode was still the same empty container */
@@ -269,6 +312,10 @@ public final class NaiveTree {
             Operation operation, int place, long zxid, long timeMillis, long session, int max) {
         if (operation instanceof Operation.Create create) {
             return create(create, place, zxid, timeMillis, session, max);
+        } else if (operation instanceof RecipeOperation.Put put) {
+            return execute(put.resolved(rows.containsKey(put.target())), place, zxid, timeMillis, session, max);
+        } else if (operation instanceof RecipeOperation recipe) {
+            return new NaiveRecipes(this, new Zxid(zxid), timeMillis, session, max).execute(recipe);
         }
         String path = operation.target();
         if (operation instanceof Operation.Delete delete) {
@@ -434,7 +481,7 @@ public final class NaiveTree {
         return rows.containsKey(path) ? path : closest(parentOf(path));
     }
 
-    private boolean isDenied(int permission, String asked) {
+    boolean isDenied(int permission, String asked) {
         boolean listed = access.isListed(get(asked).acl, permission);
         if (!listed && !access.enforced() && lacked == null) {
             lacked = Acl.nameOf(permission) + " on " + asked;
@@ -453,7 +500,7 @@ public final class NaiveTree {
         return operation instanceof Operation.SetAcl ? Acl.ADMIN : Acl.READ;
     }
 
-    private static Refusal refused(ErrorCode code, String path) {
+    static Refusal refused(ErrorCode code, String path) {
         return new Refusal(code, path, 0, null, null);
     }
 
@@ -540,7 +587,7 @@ public final class NaiveTree {
         return null;
     }
 
-    private static Row created(Operation.Create create, long zxid, long timeMillis, long session) {
+    static Row created(Operation.Create create, long zxid, long timeMillis, long session) {
         Row row = new Row();
         row.data = create.data();
         row.czxid = zxid;
@@ -555,13 +602,13 @@ public final class NaiveTree {
         return row;
     }
 
-    private void remove(String path, long zxid) {
+    void remove(String path, long zxid) {
         Row removed = rows.remove(path);
         get(parentOf(path)).pzxid = zxid;
         happened(ChangeType.DELETED, path, removed);
     }
 
-    private void happened(ChangeType type, String path, Row row) {
+    void happened(ChangeType type, String path, Row row) {
         Stat stat = type == ChangeType.DELETED ? null : stat(path);
         byte[] data = stat == null ? null : row.data;
         events.add(new Event(type, path, stat, data, row.acl, path.equals("/") ? null : get(parentOf(path)).acl));

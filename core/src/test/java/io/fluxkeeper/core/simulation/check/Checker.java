@@ -8,6 +8,8 @@ import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.protocol.RecipeItem;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 
@@ -56,6 +58,9 @@ public interface Checker {
 
     /** A client has received a reply. Not called for errors that leave a write's outcome unknown. */
     default void answered(Call call) {}
+
+    /** A client has received an item of a lock or consumer stream. */
+    default void received(RecipeRequest stream, RecipeItem item) {}
 
     /** The reply to that request told the client that its session has ended. */
     default void sessionOver(Call call) {}

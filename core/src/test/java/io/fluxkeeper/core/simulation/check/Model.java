@@ -6,6 +6,8 @@ import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
@@ -16,8 +18,10 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +90,10 @@ public final class Model {
     private final TreeMap<Zxid, Executed> executed = new TreeMap<>();
     /** The zxid of each executed write, by session and cxid. */
     private final Map<WriteStampKey, Zxid> places = new HashMap<>();
+
+    private final Map<Zxid, List<OperationResult>> results = new HashMap<>();
+    /** The kinds of operation that have succeeded. */
+    private final Set<Class<?>> succeeded = new HashSet<>();
 
     private int ephemeralsMax = 10_000;
     private int containersDeleted;
@@ -163,6 +171,15 @@ public final class Model {
     /** Returns null if no such transaction was executed. */
     public @Nullable Executed at(Zxid zxid) {
         return executed.get(zxid);
+    }
+
+    /** The results of the successful write at that zxid. */
+    List<OperationResult> resultsAt(Zxid zxid) {
+        return results.get(zxid);
+    }
+
+    public Set<Class<?>> succeededOperations() {
+        return succeeded;
     }
 
     /** The zxid at which that write was executed; null if it was not. */
@@ -255,6 +272,11 @@ public final class Model {
             truncations++;
             return new Executed(entry, transaction, null, true, null, false, false, List.of());
         }
+        if (body instanceof Transaction.Claim claim) {
+            boolean took = sessions.isIn(claim.session(), claim.generation());
+            ErrorCode refusal = took ? tree.claim(claim, zxid, timeMillis, ephemeralsMax) : null;
+            return new Executed(entry, transaction, claim.session(), took, refusal, false, false, takeEvents(zxid));
+        }
         if (body instanceof Transaction.When choice) {
             List<Operation> chosen = tree.hold(choice.when()) ? choice.then() : choice.otherwise();
             return written(entry, transaction, choice, chosen);
@@ -294,6 +316,15 @@ public final class Model {
             refusal = tree.execute(
                     operations, entry.zxid(), timeMillis, session, ephemeralsMax, access(write.identities()));
             changes = takeEvents(entry.zxid());
+        }
+        if (took && refusal == null) {
+            results.put(entry.zxid(), tree.results);
+            for (Operation operation : operations) {
+                succeeded.add(operation.getClass());
+                if (operation instanceof RecipeOperation.Sequence) {
+                    remember(entry.zxid(), operation.target()); // its stat changes without an event
+                }
+            }
         }
         return new Executed(entry, transaction, stamp == null ? null : session, took, refusal, false, false, changes);
     }

@@ -20,7 +20,9 @@ public final class Reads implements Checker {
     @Override
     public void answered(Call call) {
         ServerReply reply = call.reply();
-        if (!(call.request() instanceof ClientRequest.ReadRequest) || reply instanceof ServerReply.Synced) {
+        if (!(call.request() instanceof ClientRequest.ReadRequest)
+                || call.request() instanceof ClientRequest.GetPast
+                || reply instanceof ServerReply.Synced) {
             return;
         }
         Zxid zxid = reply.zxid();

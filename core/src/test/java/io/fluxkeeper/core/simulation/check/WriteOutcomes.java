@@ -126,7 +126,7 @@ public final class WriteOutcomes implements Checker {
             Transaction.When choice = (Transaction.When) executed.transaction().body();
             return areRichResults(chosen.held() ? choice.then() : choice.otherwise(), chosen.results(), executed);
         } else if (reply instanceof ServerReply.Created created) {
-            return isCreated(created.path().value(), created.stat(), executed, 0);
+            return isCreated(created.path().value(), created.stat(), executed);
         } else if (reply instanceof ServerReply.DataSet set) {
             Model.Event event = executed.events().get(0);
             return event.node() != null && event.node().stat().equals(set.stat());
@@ -134,34 +134,9 @@ public final class WriteOutcomes implements Checker {
             return operations.get(0) instanceof Operation.Delete
                     && executed.events().size() == 1;
         } else if (reply instanceof ServerReply.MultiDone done) {
-            return areResults(operations, done.results(), executed);
+            return done.results().equals(model.resultsAt(executed.zxid()));
         }
         return false;
-    }
-
-    private boolean areResults(List<Operation> operations, List<OperationResult> results, Model.Executed executed) {
-        int events = 0;
-        for (int i = 0; i < operations.size(); i++) {
-            OperationResult result = results.get(i);
-            boolean fits;
-            if (operations.get(i) instanceof Operation.Create) {
-                fits = result instanceof OperationResult.Created created
-                        && isCreated(created.path().value(), created.stat(), executed, events);
-            } else if (operations.get(i) instanceof Operation.SetData) {
-                fits = result instanceof OperationResult.DataSet;
-            } else if (operations.get(i) instanceof Operation.Delete) {
-                fits = result instanceof OperationResult.Deleted;
-            } else {
-                fits = result instanceof OperationResult.Checked;
-                events--;
-            }
-            events++;
-            if (!fits) {
-                return false;
-            }
-        }
-        return results.size() == operations.size()
-                && events == executed.events().size();
     }
 
     /** A compound operation may cause several events, or none. */
@@ -187,8 +162,8 @@ public final class WriteOutcomes implements Checker {
                 && events == executed.events().size();
     }
 
-    private static boolean isCreated(String path, Stat stat, Model.Executed executed, int index) {
-        Model.Event event = executed.events().get(index);
+    private static boolean isCreated(String path, Stat stat, Model.Executed executed) {
+        Model.Event event = executed.events().get(0);
         return event.path().equals(path)
                 && stat.czxid().equals(executed.zxid())
                 && (!event.alone()

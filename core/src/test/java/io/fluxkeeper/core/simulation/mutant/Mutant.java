@@ -99,6 +99,10 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, checkers, edits, 5_750_000);
     }
 
+    Mutant withRecipes() {
+        return new Mutant(name, checkers, edits, 20_000_001);
+    }
+
     Mutant whereLinksStall() {
         return new Mutant(name, checkers, edits, 400_000);
     }

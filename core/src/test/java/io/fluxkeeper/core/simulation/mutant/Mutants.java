@@ -507,6 +507,7 @@ public final class Mutants {
                     AccessMutants.ALL,
                     BlobMutants.ALL,
                     RepairMutants.ALL,
+                    RecipeMutants.ALL,
                     GrayMutants.ALL)
             .flatMap(List::stream)
             .toList();
