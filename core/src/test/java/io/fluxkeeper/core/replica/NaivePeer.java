@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.tree.NaiveAccess;
@@ -52,6 +53,9 @@ final class NaivePeer {
 
     private @Nullable ErrorCode whyNotLogged(Operation operation, List<Identity> who) {
         String path = operation.target();
+        if (operation instanceof RecipeOperation) {
+            return (path + "/").startsWith("/zookeeper/") ? ErrorCode.BAD_ARGUMENTS : null;
+        }
         boolean set = operation instanceof Operation.SetData || operation instanceof Operation.SetAcl;
         boolean ofConfig = path.equals("/zookeeper/config") && set || path.startsWith("/zookeeper/config/") && !set;
         if (version < 4

@@ -19,10 +19,10 @@ class NoInformationLeakTest {
     @Test
     void clientLearnsNothingAboutZnodesItCannotRead() {
         Long only = Long.getLong("leaks.seed");
-        long first = only == null ? 1 : only;
+
         long count = only == null ? Long.getLong("leaks.seeds", SEEDS) : 1;
         long differences = 0;
-        for (long seed = first; seed < first + count; seed++) {
+        for (long seed : only == null ? RandomOperations.seeds(count) : new long[] {only}) {
             TwinServices twins = new TwinServices(seed);
             try {
                 twins.run();

@@ -1,9 +1,12 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -17,10 +20,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Generates every kind of tree operation, on a few znodes and with ACLs over a few identities. */
 final class RandomOperations {
+    /** Seeds from this one on run at the newest semantics version, and include recipe operations. */
+    static final long RECIPES_SEED = 1_000_000;
+
     static final Identity ANNA = new Identity("digest", "anna:hash");
     static final Identity BERT = new Identity("digest", "bert:hash");
     static final Identity CARL = new Identity("sasl", "carl");
@@ -45,6 +52,13 @@ final class RandomOperations {
 
     RandomOperations(SplittableRandom random) {
         this.random = random;
+    }
+
+    /** Returns that many seeds without recipe operations, and a quarter as many with them. */
+    static long[] seeds(long count) {
+        return LongStream.concat(
+                        LongStream.rangeClosed(1, count), LongStream.range(RECIPES_SEED, RECIPES_SEED + count / 4))
+                .toArray();
     }
 
     /** @param session whether ephemeral znodes can be created */
@@ -75,6 +89,31 @@ final class RandomOperations {
                 }
                 yield new Operation.Create(plain.path(), plain.data(), plain.mode(), plain.acl(), plain.ttl(), options);
             }
+        };
+    }
+
+    /**
+     * A recipe operation for a session, on the same znodes as the other operations. A purge is left out, because it restarts the change log.
+     *
+     * @param owned an existing znode, preferably an ephemeral one
+     * @param token the zxid that created it
+     */
+    RecipeOperation recipe(ZnodePath owned, Zxid token) {
+        ZnodePath path = ZnodePath.of(path());
+        ZnodePath parent = owned.isRoot() ? path : owned.parent();
+        return switch (random.nextInt(11)) {
+            case 0, 1 ->
+                new RecipeOperation.Lock(
+                        path, LockKind.values()[random.nextInt(LockKind.values().length)], 1, 1, data());
+            case 2 -> new RecipeOperation.Unlock(parent, token);
+            case 3 -> new RecipeOperation.Held(random.nextBoolean() ? owned : path, token);
+            case 4 -> new RecipeOperation.Enqueue(path, data(), null, random.nextLong(2), 1 + random.nextInt(2));
+            case 5 -> new RecipeOperation.Join(path, data(), random.nextInt(4) == 0);
+            case 6 -> new RecipeOperation.Leave(parent.isRoot() ? path : parent.parent(), token, List.of());
+            case 7 -> new RecipeOperation.Finish(path, NAMES.get(0), token, null, null, null, null);
+            case 8 -> new RecipeOperation.Add(path, random.nextLong(-20, 20));
+            case 9 -> new RecipeOperation.Sequence(path, random.nextInt(4));
+            default -> new RecipeOperation.Put(path, data());
         };
     }
 

@@ -8,6 +8,7 @@ import static io.fluxkeeper.core.replica.RandomOperations.NEAR;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -114,7 +115,10 @@ final class RandomSequence {
         random = new SplittableRandom(seed);
         operations = new RandomOperations(random.split());
         model.version = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 4;
-        model.enforced = model.version == 4 && random.nextInt(4) > 0;
+        if (seed >= RandomOperations.RECIPES_SEED) {
+            model.version = SemanticsVersion.known();
+        }
+        model.enforced = model.version >= 4 && random.nextInt(4) > 0;
         TreeMap<String, Long> settings = new TreeMap<>(
                 Map.of("semanticsVersion", (long) model.version, "ephemeralsMax", (long) NaivePeer.EPHEMERALS_MAX));
         if (model.enforced) {
@@ -222,6 +226,11 @@ final class RandomSequence {
             wanted = new ArrayList<>(multi ? wanted : List.of());
             wanted.add(0, operations.limits());
         }
+        if (!client.inLine && stamped && model.version >= SemanticsVersion.RECIPES && random.nextInt(3) > 0) {
+            wanted = new ArrayList<>(multi ? wanted : List.of());
+            wanted.add(random.nextInt(wanted.size() + 1), recipe(client));
+            multi = true;
+        }
         multi |= !client.inLine && wanted.get(0) instanceof Operation.Check;
         if (model.version < 4 && client.inLine && wanted.get(0) instanceof Operation.SetAcl) {
             return; // before version 4, a ZooKeeper client may only repeat the current ACL
@@ -244,6 +253,15 @@ final class RandomSequence {
                 ? ask(client, new FifoRequest.Write(wanted, multi))
                 : ask(client, request(wanted, multi, stamped ? nextStamp(client) : null));
         requireAnswer(client, wanted, expected, reply);
+    }
+
+    private Operation recipe(Client client) {
+        long session = (random.nextInt(4) == 0 ? clients.get(0) : client).session.value();
+        String owned = model.tree.rows.keySet().stream()
+                .filter(path -> model.tree.get(path).owner == session)
+                .findFirst()
+                .orElse("/");
+        return operations.recipe(ZnodePath.of(owned), model.tree.stat(owned).czxid());
     }
 
     /** Sends a conditional write. */

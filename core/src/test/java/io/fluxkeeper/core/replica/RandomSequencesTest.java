@@ -22,10 +22,10 @@ class RandomSequencesTest {
     @Test
     void replicaMatchesTheReferenceModel() {
         Long only = Long.getLong("sequences.seed");
-        long first = only == null ? 1 : only;
+
         long count = only == null ? Long.getLong("sequences.seeds", SEEDS) : 1;
         Set<ErrorCode> met = EnumSet.noneOf(ErrorCode.class);
-        for (long seed = first; seed < first + count; seed++) {
+        for (long seed : only == null ? RandomOperations.seeds(count) : new long[] {only}) {
             RandomSequence sequence = new RandomSequence(seed);
             try {
                 met.addAll(sequence.run());

@@ -2,13 +2,16 @@ package io.fluxkeeper.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.protocol.WriteStamp;
@@ -78,6 +81,7 @@ final class TwinServices {
     private final List<String> limited = new ArrayList<>();
 
     private final boolean hasQuotas;
+    private final boolean hasRecipes;
 
     /** The last reply to a native request. */
     private @Nullable ServerReply answer;
@@ -89,8 +93,10 @@ final class TwinServices {
         random = new SplittableRandom(seed);
         operations = new RandomOperations(random.split());
         hasQuotas = random.nextBoolean();
+        hasRecipes = seed >= RandomOperations.RECIPES_SEED;
+        long version = hasRecipes ? SemanticsVersion.known() : SemanticsVersion.ACCESS_CONTROL;
         EnsembleSettings settings =
-                EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of("semanticsVersion", 4L, "enforceAcls", 1L)));
+                EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of("semanticsVersion", version, "enforceAcls", 1L)));
         for (int i = 0; i < 2; i++) {
             peers.add(new ReplicaHarness(settings).leads());
         }
@@ -275,7 +281,10 @@ final class TwinServices {
     // ---- the client's requests
 
     private void spies(int luck) {
-        if (luck < 55) {
+        if (hasRecipes && random.nextInt(3) == 0) {
+            sendRecipe();
+            readPast();
+        } else if (luck < 55) {
             chooses();
         } else if (luck < 62) {
             writes();
@@ -302,6 +311,23 @@ final class TwinServices {
         } else {
             drain(peer -> peer.ticks(20));
         }
+    }
+
+    private void sendRecipe() {
+        ZnodeTree tree = peers.get(0).state().tree();
+        ZnodePath owned = tree.ephemeralsOf(session).stream().findFirst().orElse(ZnodePath.ROOT);
+        RecipeOperation operation =
+                operations.recipe(owned, tree.get(owned.value()).stat().czxid());
+        if (!tree().limitsAbove(operation.target())) {
+            ask(new ClientRequest.Multi(List.of(operation), stamp()));
+        }
+    }
+
+    private void readPast() {
+        Zxid now = tree().applied();
+        PointInTime at = PointInTime.of(Zxid.of(now.epoch(), 1 + random.nextLong(now.counter())));
+        ask(new ClientRequest.GetPast(
+                ZnodePath.of(operations.path()), at, null, random.nextBoolean(), null, 0, null, ReadStamp.NONE));
     }
 
     private void writes() {
