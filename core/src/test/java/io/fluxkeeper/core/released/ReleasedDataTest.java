@@ -62,6 +62,9 @@ class ReleasedDataTest {
         for (StateSlice.Position from = StateSlice.Position.START; from != null; ) {
             StateSlice slice = state.slice(from, 10);
             for (StateChange row : slice.rows()) {
+                if (row.value() == null) {
+                    continue; // an undo log without open records has no such row
+                }
                 BinaryWriter value = new BinaryWriter();
                 row.value().writeTo(value);
                 digest += StateDigest.hashOf(row.table(), row.table().storedKey(row.key()), value.toByteArray());
