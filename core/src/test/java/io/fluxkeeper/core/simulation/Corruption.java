@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Corrupts the blobs of a healed ensemble on all peers at once, leaving one intact copy of each. Every peer must serve
@@ -149,7 +150,8 @@ final class Corruption {
     private void whileStopped() {
 
         simulation.peers().forEach(peer -> simulation.faults().crash(peer.id, false));
-        damageAllButOneCopy();
+        // No checkpoint covers a deposed leader's votes beyond the end of the log, so their journal must stay intact.
+        damageAllButOneCopy(peer -> !peer.disk().hasVoteAfter(simulation.model().last()));
         simulation.faults().bringBack(); // losing the vote is a violation unless the disk is marked as damaged
         requireRepairedUnread();
     }
@@ -177,8 +179,12 @@ final class Corruption {
     }
 
     private void damageAllButOneCopy() {
+        damageAllButOneCopy(peer -> true);
+    }
+
+    private void damageAllButOneCopy(Predicate<SimulatedPeer> affected) {
         List<SimulatedPeer> peers = simulation.peers();
-        for (SimulatedPeer peer : peers) {
+        for (SimulatedPeer peer : peers.stream().filter(affected).toList()) {
             Map<String, String> files = filesOf(peer);
             for (byte[] value : values.values()) {
                 if (peer != peers.get(Math.floorMod(Arrays.hashCode(value), peers.size())) && random.nextInt(4) > 0) {

@@ -231,6 +231,11 @@ final class SimulatedDisk implements Disk {
         });
     }
 
+    /** Multi-Paxos: whether the journal has a vote for a later slot, even a void one. */
+    boolean hasVoteAfter(Zxid slot) {
+        return votes.higherKey(slot) != null;
+    }
+
     VersionedStateFiles states() {
         return states;
     }
