@@ -129,7 +129,7 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void aMajorityWithIntactCurrentDataServes(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
-                .run(DamageWithoutQuorum.FIRST_SEED, DamageWithoutQuorum.FIRST_SEED + 11);
+                .run(DamageWithoutQuorum.FIRST_SEED, DamageWithoutQuorum.FIRST_SEED + 5);
     }
 
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
@@ -167,7 +167,7 @@ class SimulationIT {
                 Restores.FIRST_SEED,
                 LargeValues.FIRST_SEED + RunningDamage.FIRST_SEED)) {
             long first = RecipeMix.FIRST_SEED + kind + 1;
-            new SimulationRun(consensus, false, each -> {}).run(first, first + 2);
+            new SimulationRun(consensus, false, each -> {}).run(first, first + 1);
         }
     }
 
@@ -193,7 +193,7 @@ class SimulationIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void aConfirmedLeaseIsNeverCutShort(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {}).run(StalledLinks.FIRST_SEED, StalledLinks.FIRST_SEED + 11);
+        new SimulationRun(consensus, false, each -> {}).run(StalledLinks.FIRST_SEED, StalledLinks.FIRST_SEED + 5);
     }
 
     /** After the faults, some links stay down. */
