@@ -1,13 +1,12 @@
 package io.fluxkeeper.testing.simulated;
 
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The links between simulated peers. Each pair of peers has one link, which is reconnected whenever it closes. */
@@ -20,7 +19,7 @@ final class Mesh {
     private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final World world;
-    private final Map<Long, PeerConnection> links = new HashMap<>();
+    private final Map<Long, PeerConnection> links = new TreeMap<>();
     private long lastNumber;
 
     Mesh(World world) {
@@ -33,7 +32,7 @@ final class Mesh {
             return;
         }
         world.timeline().after(world.random().nextLong(REDIAL_NANOS_MAX), () -> {
-            if (canCommunicate(one, other)) {
+            if (canCommunicate(one, other) && one.wants(other.id()) && other.wants(one.id())) {
                 new PeerConnection(++lastNumber, one, other).open();
             } else {
                 keepLinked(one, other);
@@ -42,10 +41,34 @@ final class Mesh {
     }
 
     private boolean canCommunicate(ReplicaHost one, ReplicaHost other) {
-        return one.process().isRunning()
-                && other.process().isRunning()
+        return delivers(one, other) && delivers(other, one);
+    }
+
+    private boolean delivers(ReplicaHost from, ReplicaHost to) {
+        return from.process().isRunning()
+                && to.process().isRunning()
                 && world.network()
-                        .connects(one.process().machine(), other.process().machine());
+                        .delivers(from.process().machine(), to.process().machine());
+    }
+
+    /** Closes the peer's links to those peers that it no longer wants to be linked with. */
+    void closeUnwanted(ReplicaHost by) {
+        openEndsAt(by).stream().filter(end -> !by.wants(end.partner.id())).forEach(PeerConnection.End::close);
+    }
+
+    /** The peers that can answer a request of this peer now. */
+    List<ReplicaHost> partners(ReplicaHost of) {
+        return openEndsAt(of).stream()
+                .map(end -> end.partner)
+                .filter(partner -> canCommunicate(of, partner))
+                .toList();
+    }
+
+    private List<PeerConnection.End> openEndsAt(ReplicaHost host) {
+        return links.values().stream()
+                .map(link -> link.endAt(host))
+                .filter(end -> end.host == host && !end.closed)
+                .toList();
     }
 
     void send(ReplicaHost from, ReplicaEffect.SendFrame frame) {
@@ -84,9 +107,9 @@ final class Mesh {
         void open() {
             links.put(number, this);
             for (End end : List.of(first, second)) {
-                end.host.submit(new Input.LinkUp(end.partner.id(), number, SemanticsVersion.known(), true));
+                end.host.submit(new Input.LinkUp(end.partner.id(), number, end.partner.supportedVersion(), true));
             }
-            keepAlive(true);
+            keepAlive();
         }
 
         End endAt(ReplicaHost host) {
@@ -97,13 +120,11 @@ final class Mesh {
             return canCommunicate(first.host, second.host);
         }
 
-        private void keepAlive(boolean wasReachable) {
-            boolean reachable = isReachable();
-            if (!reachable && !wasReachable) {
-                first.close();
-                second.close();
-            } else if (links.containsKey(number)) {
-                world.timeline().after(KEEP_ALIVE_NANOS, () -> keepAlive(reachable));
+        private void keepAlive() {
+            first.closeIfSilent();
+            second.closeIfSilent();
+            if (links.containsKey(number)) {
+                world.timeline().after(KEEP_ALIVE_NANOS, this::keepAlive);
             }
         }
 
@@ -112,6 +133,7 @@ final class Mesh {
             private final ReplicaHost partner;
             private final Wire out;
             private boolean closed;
+            private boolean silent;
 
             End(ReplicaHost host, ReplicaHost partner) {
                 this.host = host;
@@ -130,6 +152,14 @@ final class Mesh {
             private void receive(List<PeerMessage> messages) {
                 if (!closed) {
                     messages.forEach(message -> host.submit(new Input.Received(partner.id(), number, message)));
+                }
+            }
+
+            void closeIfSilent() {
+                boolean wasSilent = silent;
+                silent = !delivers(partner, host);
+                if (silent && wasSilent) {
+                    close();
                 }
             }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.testing.simulated;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -35,6 +36,11 @@ final class Network {
 
     private final Set<String> cutOff = new HashSet<>();
     private final Set<Set<String>> cutLinks = new HashSet<>();
+    private final Set<Direction> stalled = new HashSet<>();
+
+    /** The time between two messages, for each direction that trickles. */
+    private final Map<Direction, Long> trickling = new HashMap<>();
+
     private final Set<Wire> wires = new LinkedHashSet<>();
     private final Map<VirtualLoop, Runnable> pendingFaults = new HashMap<>();
 
@@ -42,6 +48,8 @@ final class Network {
     private Map<String, Integer> zones = Map.of();
 
     private long zoneDelayNanos;
+
+    private record Direction(String from, String to) {}
 
     Network(Timeline timeline, RandomGenerator random) {
         this.timeline = timeline;
@@ -68,10 +76,34 @@ final class Network {
         return cutOff.contains(machine);
     }
 
+    /** Whether messages pass in both directions, however slowly. */
     boolean connects(String one, String other) {
-        return !cutOff.contains(one)
-                && !cutOff.contains(other)
-                && (cutLinks.isEmpty() || !cutLinks.contains(Set.of(one, other)));
+        return delivers(one, other) && (stalled.isEmpty() || delivers(other, one));
+    }
+
+    boolean delivers(String from, String to) {
+        return !cutOff.contains(from)
+                && !cutOff.contains(to)
+                && (cutLinks.isEmpty() || !cutLinks.contains(Set.of(from, to)))
+                && (stalled.isEmpty() || !stalled.contains(new Direction(from, to)));
+    }
+
+    /** The time between two messages of a connection in this direction; zero unless the direction trickles. */
+    long trickleNanos(String from, String to) {
+        return trickling.isEmpty() ? 0 : trickling.getOrDefault(new Direction(from, to), 0L);
+    }
+
+    /** Holds all messages in one direction until {@link #heal}. */
+    void stall(String from, String to) {
+        timeline.note("the link from " + from + " to " + to + " stalls");
+        stalled.add(new Direction(from, to));
+    }
+
+    /** Lets each connection deliver only one message per interval in one direction, until {@link #heal}. */
+    void trickle(String from, String to, Duration interval) {
+        timeline.note(
+                "the link from " + from + " to " + to + " delivers a message every " + interval.toMillis() + " ms");
+        trickling.put(new Direction(from, to), interval.toNanos());
     }
 
     /**
@@ -131,6 +163,8 @@ final class Network {
         timeline.note("the network is healed");
         cutOff.clear();
         cutLinks.clear();
+        stalled.clear();
+        trickling.clear();
         wires.forEach(Wire::scheduleDelivery);
     }
 

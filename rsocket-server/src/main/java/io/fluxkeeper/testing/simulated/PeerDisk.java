@@ -14,6 +14,8 @@ import io.fluxkeeper.core.consensus.zab.ZabLimits;
 import io.fluxkeeper.core.consensus.zab.ZabTiming;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.repair.RepairDirectory;
+import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -22,7 +24,12 @@ import io.fluxkeeper.core.store.VersionedStateFiles;
 import io.fluxkeeper.server.config.EnsembleTiming;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.NavigableMap;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /** A peer's in-memory data directory, which survives restarts. Also creates the replica from the recovered data. */
@@ -36,26 +43,58 @@ final class PeerDisk {
      * The number of log entries that a simulated peer keeps, far fewer than on a real server. A peer that lags by more
      * than this receives a snapshot.
      */
-    private static final int HISTORY_ENTRIES = 500;
+    static final int HISTORY_ENTRIES = 500;
 
     private static final long HISTORY_BYTES = 4L << 20;
     private static final long PINNED_BYTES_MAX = 256L << 20;
 
-    private final Ensemble ensemble;
+    private final PeerId id;
+
+    /** The value of {@code --ensemble}. */
+    private final NavigableMap<PeerId, String> addresses = new TreeMap<>();
+
     private final Algorithm consensus;
-    private final int semanticsVersion;
+
     private final FaultyFiles files = new FaultyFiles();
     private final VersionedStateFiles states = new VersionedStateFiles();
+    private int semanticsVersion;
     private int starts;
 
-    PeerDisk(Ensemble ensemble, Algorithm consensus, int semanticsVersion) {
+    PeerDisk(PeerId id, Collection<PeerId> configured, Algorithm consensus, int semanticsVersion) {
         this.semanticsVersion = semanticsVersion;
-        this.ensemble = ensemble;
+        this.id = id;
+        configured.forEach(peer -> addresses.put(peer, Peers.memberAddress(peer)));
         this.consensus = consensus;
     }
 
     PeerId id() {
-        return ensemble.self();
+        return id;
+    }
+
+    SortedSet<PeerId> configuredPeers() {
+        return new TreeSet<>(addresses.keySet());
+    }
+
+    int supportedVersion() {
+        return semanticsVersion;
+    }
+
+    /** Makes the peer support the newest semantics version from its next start on. */
+    void upgrade() {
+        semanticsVersion = SemanticsVersion.known();
+    }
+
+    RepairDirectory repairDirectory() {
+        return new RepairDirectory(files, states, id, consensus, false);
+    }
+
+    /** Installs a repair while the peer is down. */
+    void install(RepairResult repair) {
+        try {
+            repair.install(JOURNAL);
+        } catch (IOException defect) {
+            throw new UncheckedIOException(defect);
+        }
     }
 
     VersionedStateFiles states() {
@@ -70,7 +109,7 @@ final class PeerDisk {
                 id(),
                 consensus,
                 EnsembleSettings.DEFAULT,
-                ensemble.peers(),
+                configuredPeers(),
                 false,
                 JOURNAL,
                 semanticsVersion,
@@ -83,6 +122,7 @@ final class PeerDisk {
     }
 
     Replica replica(PeerRecovery.Recovered recovered, SplittableRandom random) {
+        Ensemble ensemble = new Ensemble(id, addresses.keySet(), addresses);
         return new Replica(
                 new ReplicaConfig(
                         ensemble,
@@ -91,13 +131,13 @@ final class PeerDisk {
                         ReplicaConfig.Bounds.DEFAULT,
                         "simulated",
                         semanticsVersion > SemanticsVersion.FOUNDING),
-                broadcast(recovered.log(), random),
+                broadcast(ensemble, recovered.log(), random),
                 recovered.state(),
                 recovered.lastBatch(),
                 recovered.versionNeeded());
     }
 
-    private AtomicBroadcast broadcast(RecoveredLog log, SplittableRandom random) {
+    private AtomicBroadcast broadcast(Ensemble ensemble, RecoveredLog log, SplittableRandom random) {
         // The id must be odd, because even ids are reserved for restored ensembles.
         long ensembleId = random.nextLong(1, Long.MAX_VALUE) | 1;
         if (consensus == Algorithm.MULTI_PAXOS) {

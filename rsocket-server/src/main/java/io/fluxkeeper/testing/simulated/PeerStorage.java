@@ -6,8 +6,10 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.replica.host.StoragePort;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.LocalState;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +62,12 @@ final class PeerStorage implements StoragePort {
     /** The snapshots that are held open for other peers to fetch, by transfer id. */
     private final Map<Long, StateStore.Pin> offered = new HashMap<>();
 
-    private StateStore store;
+    private final RewriteInputs rewriteInputs;
+    private SelfRepairingStore store;
     private boolean commitDue;
 
     /** An I/O task. In-memory files throw only if there is a bug. */
-    private interface DiskWork {
+    interface DiskWork {
         void run() throws IOException;
     }
 
@@ -72,12 +76,14 @@ final class PeerStorage implements StoragePort {
             Mailbox mailbox,
             RandomGenerator random,
             PeerRecovery.Recovered recovered,
-            VersionedStateFiles states) {
+            VersionedStateFiles states,
+            Consumer<String> warnings) {
         this.process = process;
         this.mailbox = mailbox;
         this.random = random;
         this.journal = recovered.journal();
-        this.store = recovered.store();
+        this.rewriteInputs = new RewriteInputs(mailbox::internal, warnings, () -> {});
+        this.store = new SelfRepairingStore(recovered.store(), recovered.stores(), rewriteInputs);
         this.states = states;
         this.stores = recovered.stores();
         this.values = recovered.values();
@@ -117,6 +123,9 @@ final class PeerStorage implements StoragePort {
     private void commit() throws IOException {
         commitDue = false;
         store.commit();
+        if (store.isRewriting()) {
+            return;
+        }
         boolean cleaning = true;
         while (cleaning) {
             cleaning = store.reclaimStep(false);
@@ -157,7 +166,16 @@ final class PeerStorage implements StoragePort {
 
     @Override
     public void rewriteRows(StateSlice slice) {
-        throw new IllegalStateException("unexpected rewrite of an in-memory state file");
+        now(() -> store.accept(slice));
+    }
+
+    SelfRepairingStore store() {
+        return store;
+    }
+
+    /** Continues to replace the state file if it is damaged. */
+    void repairStep() {
+        now(store::repairStep);
     }
 
     @Override
@@ -196,7 +214,12 @@ final class PeerStorage implements StoragePort {
         } else if (step instanceof Effect.DiscardSnapshot discard) {
             states.delete(discard.file());
         } else if (step instanceof Effect.InstallSnapshot install) {
-            now(() -> StateSwitch.run(stores, store, install.file(), install.keepOld(), opened -> store = opened));
+            now(() -> StateSwitch.run(
+                    stores,
+                    store,
+                    install.file(),
+                    install.keepOld(),
+                    opened -> store = new SelfRepairingStore(opened, stores, rewriteInputs)));
             states.synced();
         }
     }
@@ -223,7 +246,14 @@ final class PeerStorage implements StoragePort {
             return;
         }
         StateStores.StateReceiver receiver = stores.receive();
-        pin.chunks(CHUNK_BYTES).forEachRemaining(chunk -> now(() -> receiver.accept(chunk)));
+        try {
+            pin.chunks(CHUNK_BYTES).forEachRemaining(chunk -> now(() -> receiver.accept(chunk)));
+        } catch (UncheckedIOException damagedAtSender) {
+            receiver.abort();
+            sender.release(transfer);
+            submit(new Input.SnapshotFetchFailed(transfer, String.valueOf(damagedAtSender.getMessage())));
+            return;
+        }
         StateMeta meta = pin.meta();
         String file = receiver.finish(meta);
         sender.release(transfer);
@@ -238,7 +268,7 @@ final class PeerStorage implements StoragePort {
         mailbox.internal(new ReplicaInput.Consensus(input));
     }
 
-    private static void now(DiskWork work) {
+    static void now(DiskWork work) {
         try {
             work.run();
         } catch (IOException defect) {

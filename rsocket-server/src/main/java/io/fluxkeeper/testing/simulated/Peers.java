@@ -2,8 +2,9 @@ package io.fluxkeeper.testing.simulated;
 
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.repair.RepairResult;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -19,23 +20,47 @@ import java.util.stream.IntStream;
 final class Peers {
     private static final String HOST = "127.0.0.1";
 
+    /** A peer's client port is its id, and its peer port is higher by this number. */
+    private static final int PEER_PORT_OFFSET = 1_000;
+
     private final World world;
     private final SortedMap<PeerId, PeerDisk> disks = new TreeMap<>();
     private final SortedMap<PeerId, ReplicaHost> hosts = new TreeMap<>();
     private final Mesh mesh;
+    private final Algorithm consensus;
 
     /** Starts all peers. */
     Peers(World world, int count, Algorithm consensus, int semanticsVersion) {
         this.world = world;
+        this.consensus = consensus;
         this.mesh = new Mesh(world);
         SortedSet<PeerId> ids = new TreeSet<>();
         IntStream.rangeClosed(1, count).forEach(id -> ids.add(new PeerId(id)));
-        ids.forEach(id -> disks.put(id, new PeerDisk(new Ensemble(id, ids), consensus, semanticsVersion)));
+        ids.forEach(id -> disks.put(id, new PeerDisk(id, ids, consensus, semanticsVersion)));
         ids.forEach(this::start);
     }
 
     static String machine(PeerId peer) {
         return "peer " + peer;
+    }
+
+    /** The peer's entry in the member list. */
+    static String memberAddress(PeerId peer) {
+        return HOST + ":" + (PEER_PORT_OFFSET + peer.value()) + ":" + peer;
+    }
+
+    /** Starts an empty peer of the newest release, which waits to be made a member. */
+    PeerId add() {
+        PeerId id = new PeerId(disks.size() + 1);
+        SortedSet<PeerId> configured = new TreeSet<>(disks.keySet());
+        configured.add(id);
+        disks.put(id, new PeerDisk(id, configured, consensus, SemanticsVersion.known()));
+        start(id);
+        return id;
+    }
+
+    PeerDisk disk(PeerId peer) {
+        return Objects.requireNonNull(disks.get(peer));
     }
 
     List<PeerId> ids() {
@@ -92,8 +117,14 @@ final class Peers {
 
     private void start(PeerId peer) {
         hosts.remove(peer);
-        ReplicaHost host = new ReplicaHost(world, mesh, Objects.requireNonNull(disks.get(peer)));
+        ReplicaHost host = new ReplicaHost(world, mesh, disk(peer), repair -> restartWith(peer, repair));
         hosts.values().forEach(other -> mesh.keepLinked(host, other));
         hosts.put(peer, host);
+    }
+
+    private void restartWith(PeerId peer, RepairResult repair) {
+        kill(peer);
+        disk(peer).install(repair);
+        restart(peer);
     }
 }

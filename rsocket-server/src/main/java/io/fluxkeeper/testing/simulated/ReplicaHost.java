@@ -6,6 +6,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.repair.RepairResult;
+import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -26,8 +28,11 @@ import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.StateSize;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The process of one simulated peer. It runs the production replica, replica loop, effect executor and client port on a
@@ -44,17 +49,27 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
     private final PeerStorage storage;
     private final FrontPort clients = new FrontPort();
     private final ClientListener listener;
+    private final Replica replica;
+    private final PeerRepair repair;
+    private final int supportedVersion;
+    private Set<PeerId> wanted;
     private Effect.Status status;
 
-    /** Recovers the peer from its disk and starts it. */
-    ReplicaHost(World world, Mesh mesh, PeerDisk disk) {
+    /**
+     * Recovers the peer from its disk and starts it.
+     *
+     * @param restart replaces this process with one that has the repaired files
+     */
+    ReplicaHost(World world, Mesh mesh, PeerDisk disk, Consumer<RepairResult> restart) {
         this.timeline = world.timeline();
         this.mesh = mesh;
         this.id = disk.id();
+        this.supportedVersion = disk.supportedVersion();
+        this.wanted = disk.configuredPeers();
         this.process = new VirtualLoop(timeline, Peers.machine(id));
         SplittableRandom random = world.random().split();
         PeerRecovery.Recovered recovered = disk.recover(random);
-        Replica replica = disk.replica(recovered, random);
+        this.replica = disk.replica(recovered, random);
         ReplicaLoop loop = new ReplicaLoop(
                 ReplicaSteps.of(replica, new StateSize()),
                 MailboxBounds.DEFAULT,
@@ -64,11 +79,13 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
                 (part, why) -> failed(why));
         this.status = replica.view().status();
         this.mailbox = loop.mailbox();
-        this.storage = new PeerStorage(process, mailbox, random, recovered, disk.states());
+        this.storage = new PeerStorage(process, mailbox, random, recovered, disk.states(), this::warn);
+        this.repair = new PeerRepair(this, mesh, disk.repairDirectory(), restart);
         this.listener = new ClientListener(
                 FrontServices.of(mailbox, clients, ClientLimits.DEFAULT, Operators.NONE),
                 new PeerMeters(new CompositeMeterRegistry(), id.value()),
                 useNative -> process);
+        repair.scheduleCheck();
         loop.start(new EffectExecutor(this, clients, storage, this));
         process.after(random.nextLong(TICK_NANOS), this::tick);
     }
@@ -79,6 +96,31 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
 
     VirtualLoop process() {
         return process;
+    }
+
+    int supportedVersion() {
+        return supportedVersion;
+    }
+
+    /** Whether this peer accepts a link with the other. */
+    boolean wants(PeerId other) {
+        return wanted.contains(other);
+    }
+
+    SelfRepairingStore store() {
+        return storage.store();
+    }
+
+    PeerRepair repair() {
+        return repair;
+    }
+
+    Effect.Status status() {
+        return status;
+    }
+
+    Zxid lastApplied() {
+        return replica.view().applied();
     }
 
     boolean serves() {
@@ -104,6 +146,7 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
 
     private void tick() {
         mailbox.tick();
+        storage.repairStep();
         process.after(TICK_NANOS, this::tick);
     }
 
@@ -119,6 +162,12 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
     @Override
     public void disconnect(PeerId peer, long link, String reason) {
         mesh.disconnect(this, link);
+    }
+
+    @Override
+    public void linkWith(SortedMap<PeerId, String> peers) {
+        wanted = peers.keySet();
+        mesh.closeUnwanted(this);
     }
 
     @Override
@@ -159,5 +208,10 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
     @Override
     public void statesDiffer(Zxid zxid, List<PeerId> peers) {
         failed(new IllegalStateException("The states of peers " + peers + " differ at " + zxid));
+    }
+
+    @Override
+    public void warn(String message) {
+        timeline.note(process.machine() + ": " + message);
     }
 }

@@ -205,6 +205,14 @@ public final class SimulatedEnsemble {
         world.network().separate(zones, Timeline.nanosOf(oneWay));
     }
 
+    World world() {
+        return world;
+    }
+
+    Peers hosts() {
+        return peers;
+    }
+
     /** Ends all network partitions. */
     public void heal() {
         world.network().heal();

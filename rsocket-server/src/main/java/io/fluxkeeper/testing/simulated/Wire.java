@@ -61,15 +61,19 @@ final class Wire {
         if (!deliveryScheduled && !inFlight.isEmpty()) {
             deliveryScheduled = true;
             long travelNanos = Math.max(0, inFlight.element().earliestNanos() - timeline.nanos());
-            timeline.after(travelNanos + network.latencyNanos(), this::arrive);
+            long trickleNanos = network.trickleNanos(from.machine(), to.machine());
+            timeline.after(travelNanos + trickleNanos + network.latencyNanos(), this::arrive);
         }
     }
 
     private void arrive() {
         deliveryScheduled = false;
-        if (network.connects(from.machine(), to.machine())) {
+        if (network.delivers(from.machine(), to.machine())) {
             while (!inFlight.isEmpty() && inFlight.element().earliestNanos() <= timeline.nanos()) {
                 to.run(inFlight.remove().arrival());
+                if (network.trickleNanos(from.machine(), to.machine()) > 0) {
+                    break;
+                }
             }
             scheduleDelivery();
             if (closed && inFlight.isEmpty()) {
