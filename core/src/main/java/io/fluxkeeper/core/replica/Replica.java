@@ -583,6 +583,8 @@ public final class Replica {
         gate.pauseLogLane(true);
         consensus(new Input.SnapshotLoading(true));
         evictor.evict(StallEvictor.LOADING);
+        // The peer's own watches have no connection whose end they would notice.
+        watches.endAll(Refused.of(context.state.applied(), ErrorCode.NOT_SERVING, StallEvictor.LOADING));
         recipes.stateReplaced();
         unloadTree();
         transfer(Effect.InstallSnapshot.of(snapshot));

@@ -249,6 +249,14 @@ public final class Watches {
         }
     }
 
+    /** Ends every stream with the error. */
+    public void endAll(Refused why) {
+        for (Subscription subscription : List.copyOf(byId.values())) {
+            remove(subscription);
+            output.end(subscription.id, why);
+        }
+    }
+
     public void connectionClosed(long connection) {
         WatchConnection closed = connections.remove(connection);
         if (closed != null) {

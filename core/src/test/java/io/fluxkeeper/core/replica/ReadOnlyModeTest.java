@@ -116,4 +116,24 @@ class ReadOnlyModeTest {
         assertThat(peer.asked(ReplicaEffect.Emit.class)).isEmpty();
         assertRefused(READ_ONLY, GET, ErrorCode.NOT_SERVING);
     }
+
+    @Test
+    void anOutageDisconnectsOnlyOrdinaryWatchersAndOnlyAfterTheGracePeriod() {
+        ClientRequest.Observe all = new ClientRequest.Observe(ZnodePath.ROOT, null, null, null, true, null, null);
+        peer.leads().drain(new ReplicaInput.Subscribed(ORDINARY, 1, all, List.of(Identity.ANYONE)));
+        peer.looks().ticks(GRACE_TICKS);
+        assertThat(peer.asked(ReplicaEffect.CloseConnection.class)).isEmpty();
+
+        peer.ticks(1);
+        assertThat(peer.asked(ReplicaEffect.CloseConnection.class))
+                .extracting(ReplicaEffect.CloseConnection::connection)
+                .containsExactly(ORDINARY);
+
+        peer.forgetEffects();
+        assertThat(ask(READ_ONLY, BEGIN)).isInstanceOf(ServerReply.Synced.class);
+        peer.drain(new ReplicaInput.Subscribed(READ_ONLY, 2, all, List.of(Identity.ANYONE)))
+                .ticks(2 * GRACE_TICKS);
+
+        assertThat(peer.asked(ReplicaEffect.CloseConnection.class)).isEmpty();
+    }
 }

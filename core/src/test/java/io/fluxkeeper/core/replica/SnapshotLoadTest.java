@@ -20,6 +20,7 @@ import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.List;
@@ -104,5 +105,19 @@ class SnapshotLoadTest {
                             ServerReply.Refused.class,
                             refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NOT_SERVING));
         }
+    }
+
+    /** The peer's own watch on the user accounts has no connection that could be closed. */
+    @Test
+    void everyDroppedWatchIsEnded() throws IOException {
+        ClientRequest.Observe observe = new ClientRequest.Observe(ZnodePath.ROOT, 1, null, null, true, null, null);
+        peer.drain(new ReplicaInput.Subscribed(7, 7, observe, List.of(Identity.SUPER)));
+
+        fetchAndJournal();
+        peer.consensus(new Input.Persisted(INSTALL_BATCH));
+
+        assertThat(peer.asked(ReplicaEffect.EndSubscription.class))
+                .extracting(ReplicaEffect.EndSubscription::subscription)
+                .containsExactly(7L);
     }
 }

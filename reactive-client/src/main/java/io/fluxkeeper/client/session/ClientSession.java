@@ -76,6 +76,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final PeerDistances distances;
     private final PeerDiscovery peerDiscovery;
     private final Heartbeats heartbeats;
+    private final PeerLagProbe lagProbe;
     private final WritePipeline writes;
     private final PendingReads reads;
     private final WatchRegistry watches;
@@ -146,6 +147,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             writes.forEach(action);
         });
         this.heartbeats = new Heartbeats(this);
+        this.lagProbe = new PeerLagProbe(this);
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
         this.preferredPeerReturn =
@@ -476,6 +478,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         return readOnly;
     }
 
+    @Override
+    public boolean needsServingPeer() {
+        return !readOnly && !watches.isEmpty();
+    }
+
     boolean isTerminated() {
         return terminated;
     }
@@ -506,6 +513,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             session = opened.session();
             password = opened.password();
             heartbeats.attached(attached, opened.session(), Duration.ofMillis(opened.timeoutMillis()), sentNanos);
+        } else if (!readOnly) {
+            lagProbe.schedule();
         }
         SessionState before = states.state();
         states.enter(before == null || before.isLast() ? new SessionState.Connected() : new SessionState.ReAttached());
@@ -586,6 +595,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         distances.stop();
         peerDiscovery.stop();
         heartbeats.detached();
+        lagProbe.stop();
         writes.detached();
         states.suspend();
         leave(left, cause != null ? cause : new NotReachableException(left.address() + ": " + why, null));
@@ -695,6 +705,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         terminated = true;
         LOG.info("{} {}", name(), last instanceof SessionState.Expired ? "has expired" : "is closed");
         heartbeats.stop();
+        lagProbe.stop();
         states.enter(last); // before failing the calls, so that their callers see the final state
         states.complete();
         events.lost(last instanceof SessionState.Expired ? SessionEvent.Reason.EXPIRED : SessionEvent.Reason.CLOSED);

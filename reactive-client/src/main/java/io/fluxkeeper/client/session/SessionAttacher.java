@@ -9,6 +9,7 @@ import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
@@ -16,6 +17,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.link.HappyEyeballs;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,9 @@ final class SessionAttacher {
 
         /** Whether to accept only a peer in read-only mode. */
         boolean isReadOnly();
+
+        /** Whether a client without a session must pass over peers that do not serve. Otherwise it can ask them for their status. */
+        boolean needsServingPeer();
 
         /**
          * Called when the client has connected and has attached its session, if it has one.
@@ -222,7 +227,7 @@ final class SessionAttacher {
                         Routes.PEER_READ_ONLY,
                         new ClientRequest.BeginReadOnly(),
                         0,
-                        new Step<>(() -> authenticate(found, 0)));
+                        new Step<>(begun -> authenticate(found, 0)));
             } else {
                 authenticate(found, 0);
             }
@@ -238,7 +243,7 @@ final class SessionAttacher {
                         Routes.AUTHENTICATE,
                         credentials.get(next),
                         next,
-                        new Step<>(() -> authenticate(found, next + 1)));
+                        new Step<>(identities -> authenticate(found, next + 1)));
             } else {
                 open(found);
             }
@@ -249,11 +254,24 @@ final class SessionAttacher {
             if (open == null) {
                 // An open connection alone does not prove that the peer responds.
                 found.request(
-                        Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), 0, new Step<>(() -> done(null)));
+                        Routes.ENSEMBLE_STATUS,
+                        new ClientRequest.EnsembleStatus(),
+                        0,
+                        new Step<ServerReply.Status>(this::onStatus));
                 return;
             }
             sentNanos = loop.nanos();
             found.request(Routes.SESSION_OPEN, open, 0, this);
+        }
+
+        private void onStatus(ServerReply.Status status) {
+            if (status.serving() || !listener.needsServingPeer()) {
+                done(null);
+            } else {
+                String why = "peer " + status.peer() + " is not serving"
+                        + (status.note() == null ? "" : ": " + status.note());
+                onRefused(ServerReply.Refused.of(Zxid.ZERO, ErrorCode.NOT_SERVING, why), 0);
+            }
         }
 
         @Override
@@ -278,18 +296,18 @@ final class SessionAttacher {
             refused(cause);
         }
 
-        /** Handles the response to a request whose only result is that the attempt may continue. */
+        /** Handles the response to a request after which the attempt continues. */
         private final class Step<R extends ServerReply> implements ReplyHandler<R> {
-            private final Runnable then;
+            private final Consumer<R> then;
 
-            Step(Runnable then) {
+            Step(Consumer<R> then) {
                 this.then = then;
             }
 
             @Override
             public void onReply(R reply, int any) {
                 if (attempt == Attempt.this && link != null) {
-                    then.run();
+                    then.accept(reply);
                 }
             }
 

@@ -58,6 +58,10 @@ public final class WatchRegistry {
         watches.remove(watch);
     }
 
+    public boolean isEmpty() {
+        return watches.isEmpty();
+    }
+
     /** Returns a copy of the registered watches. */
     public List<WatchSubscription> all() {
         return List.copyOf(watches);

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.Zxid;
@@ -21,7 +22,7 @@ import reactor.core.publisher.Mono;
 /**
  * {@code /changes?path=/a}: streams the changes to a subtree as server-sent events. The first event gives the starting
  * zxid, so a client that reads the tree after that event misses nothing. If the client is slow, it receives only the
- * last of several changes to a znode.
+ * last of several changes to a znode. The stream ends when this peer stops serving, because it cannot move to another.
  *
  * @param token this peer's operator token, used to connect to the peer's client port
  */
@@ -49,7 +50,8 @@ public record ChangesPage(AdminQuery adminQuery, PeersByClient peers, String tok
                 peers.connectAsOperator(token),
                 client -> client.watch(
                                 WatchSpec.subtree(path.value()).after(after).conflate())
-                        .map(ChangesPage::event),
+                        .map(ChangesPage::event)
+                        .takeUntilOther(client.sessionStates().ofType(SessionState.Suspended.class)),
                 FluxkeeperClient::close);
         Flux<byte[]> heartbeats =
                 Flux.interval(HEARTBEAT_INTERVAL).onBackpressureDrop().map(passed -> HEARTBEAT);
