@@ -98,6 +98,7 @@ public final class Replica {
     private final RewriteProcessor rewrites;
     private final Applier applier;
     private final StallEvictor evictor;
+    private final ClientRedirector redirector;
 
     /** All processors, in the order in which their lifecycle hooks are called. */
     private final List<ReplicaProcessor> processors;
@@ -157,6 +158,7 @@ public final class Replica {
         changeLogReads = new ChangeLogReads(effect -> effects.add(effect));
         reads = new ReadProcessor(context, responseBudget, changeLogReads);
         sessions = new SessionProcessor(context, attachments, sequencer, reads);
+        redirector = new ClientRedirector(context, members, effect -> effects.add(effect));
         LoadPathPolicy loadPaths = new LoadPathPolicy(context);
         peer = new PeerAdminProcessor(context, attachments, loadPaths);
         dispatcher = new RequestDispatcher(
@@ -217,7 +219,8 @@ public final class Replica {
                 reclaimer,
                 new UndoPurger(context, reclaimer, changeLogReads),
                 rewrites,
-                evictor);
+                evictor,
+                redirector);
     }
 
     /**
@@ -311,6 +314,7 @@ public final class Replica {
     private ServerReply.Status status() {
         Effect.Status status = context.status;
         boolean learning = status.membership() == Membership.LEARNER;
+        String note = withWarning(withWarning(status.note(), healthWarning()), securityWarning());
         return new ServerReply.Status(
                 context.state.applied(),
                 context.config.ensemble().self(),
@@ -324,7 +328,7 @@ public final class Replica {
                 watches.size() + recipes.size() + fifo.watches(),
                 context.state.znodeCount(),
                 context.config.version(),
-                withWarning(withWarning(status.note(), healthWarning()), securityWarning()));
+                note == null ? null : redirector.withReferral(note));
     }
 
     private static @Nullable String withWarning(@Nullable String note, @Nullable String warning) {
@@ -501,7 +505,8 @@ public final class Replica {
             ErrorCode code = context.shuttingDown ? ErrorCode.SHUTTING_DOWN : ErrorCode.NOT_SERVING;
             effects.add(new ReplicaEffect.EndSubscription(
                     subscribed.subscription(),
-                    Refused.of(context.state.applied(), code, "this peer is not serving; try another peer")));
+                    redirector.withReferral(
+                            Refused.of(context.state.applied(), code, "this peer is not serving; try another peer"))));
         } else {
             if (subscribed.request() instanceof ClientRequest.Watch watch) {
                 context.aclDryRun.checkWatch(watch.path().value(), subscribed.identities());
@@ -850,6 +855,7 @@ public final class Replica {
             peer.onTransferDone();
             if (context.shuttingDown) {
                 writes.shutDown();
+                redirector.redirectAll();
                 rewrites.afterRewrite(() -> effects.add(new ReplicaEffect.ReadyToStop()));
             }
         }
@@ -890,7 +896,8 @@ public final class Replica {
             if (handle instanceof InternalReplyHandle inner) {
                 inner.deliver(reply, context.state.applied());
             } else {
-                values.sendUnordered(new ReplicaEffect.Reply(handle, reply));
+                values.sendUnordered(new ReplicaEffect.Reply(
+                        handle, reply instanceof Refused refused ? redirector.withReferral(refused) : reply));
             }
         }
 
@@ -935,7 +942,8 @@ public final class Replica {
 
         @Override
         public void closeConnection(long connection, String reason) {
-            values.sendToConnection(connection, new ReplicaEffect.CloseConnection(connection, reason));
+            values.sendToConnection(
+                    connection, new ReplicaEffect.CloseConnection(connection, redirector.withReferral(reason)));
         }
 
         @Override

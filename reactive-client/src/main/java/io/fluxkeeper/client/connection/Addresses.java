@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.connection;
 
+import io.fluxkeeper.core.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,11 +16,16 @@ import java.util.Set;
  * loop.
  */
 public final class Addresses {
-    private final List<Address> order;
-    private List<Address> discovered = List.of();
-    private int next;
+    /** The limit on discovered addresses, which is that on peers. The oldest addresses are dropped first. */
+    private static final int DISCOVERED_MAX = PeerId.MAX;
 
-    /** Number of addresses tried since the last successful connection. */
+    private final Random random;
+    private final List<Address> order;
+    private final List<Address> discovered = new ArrayList<>();
+    private int next;
+    private int nextDiscovered;
+
+    /** Number of addresses tried in this round, which starts over when a serving peer is reached. */
     private int tried;
 
     public Addresses(List<Address> addresses, Random random) {
@@ -27,29 +33,43 @@ public final class Addresses {
             throw new IllegalArgumentException("at least one peer address is required");
         }
         this.order = new ArrayList<>(addresses);
+        this.random = random;
         Collections.shuffle(order, random);
     }
 
     /** Returns the next address, wrapping around after the last. */
     public Address next() {
-        int inRound = tried++ % size();
-        if (inRound >= order.size()) {
-            return discovered.get(inRound - order.size());
+        tried = tried < size() ? tried + 1 : 1;
+        if (tried > order.size()) {
+            nextDiscovered %= discovered.size();
+            return discovered.get(nextDiscovered++);
         }
         Address address = order.get(next);
         next = (next + 1) % order.size();
         return address;
     }
 
-    /** Records a successful connection. */
+    /** Records a connection to a peer that serves. */
     public void reached() {
         tried = 0;
     }
 
     /** Replaces the discovered addresses. */
     public void setDiscovered(Collection<Address> addresses) {
-        discovered =
-                addresses.stream().filter(address -> !order.contains(address)).toList();
+        discovered.retainAll(addresses);
+        addDiscovered(addresses);
+    }
+
+    /** Adds the unknown addresses in random order, so that clients spread over new members too. */
+    public void addDiscovered(Collection<Address> addresses) {
+        int known = discovered.size();
+        for (Address address : addresses) {
+            if (!order.contains(address) && !discovered.contains(address)) {
+                discovered.add(address);
+            }
+        }
+        Collections.shuffle(discovered.subList(known, discovered.size()), random);
+        discovered.subList(0, Math.max(0, discovered.size() - DISCOVERED_MAX)).clear();
     }
 
     /**

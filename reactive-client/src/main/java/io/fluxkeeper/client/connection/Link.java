@@ -10,8 +10,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
+import io.rsocket.exceptions.ConnectionCloseException;
 import io.rsocket.util.ByteBufPayload;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,9 +146,14 @@ public final class Link {
         ownStreams--;
     }
 
-    /** Runs the task on the loop when this connection has ended, for whatever reason. */
-    public void whenClosed(Runnable task) {
-        rsocket.onClose().subscribe(done -> {}, failed -> loop.execute(task), () -> loop.execute(task));
+    /** Runs the task on the loop when this connection has ended, with the reason that the peer gave, if any. */
+    public void whenClosed(Consumer<@Nullable String> task) {
+        rsocket.onClose()
+                .subscribe(
+                        done -> {},
+                        failed -> loop.execute(() ->
+                                task.accept(failed instanceof ConnectionCloseException ? failed.getMessage() : null)),
+                        () -> loop.execute(() -> task.accept(null)));
     }
 
     /** Closes the connection. In-flight requests are notified that it was lost. */

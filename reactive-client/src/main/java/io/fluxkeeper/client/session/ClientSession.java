@@ -498,7 +498,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         }
         peerDiscovery.attached(attached);
         seenOnConnection = Zxid.ZERO;
-        attached.whenClosed(() -> lost(attached));
+        attached.whenClosed(reason -> lost(attached, reason));
         boolean isNew = session == null;
         if (opened != null) {
             Zxid before = atLeast;
@@ -538,6 +538,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public boolean onOpenRefused(ServerReply.Refused refused) {
         seen(refused.zxid());
+        peerDiscovery.learnFrom(refused.message());
         switch (refused.code().next()) {
             case SESSION_OVER -> {
                 if (session != null && refused.code() == ErrorCode.SESSION_EXPIRED) {
@@ -571,14 +572,18 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         }
     }
 
-    private void lost(Link closedLink) {
+    private void lost(Link closedLink, @Nullable String reason) {
+        if (reason != null) {
+            peerDiscovery.learnFrom(reason);
+        }
         if (closedLink == link) {
-            detach("the connection was lost", closedLink.violation());
+            detach(reason == null ? "the connection was lost" : reason, closedLink.violation());
         }
     }
 
     @Override
     public void failOver(String why) {
+        peerDiscovery.learnFrom(why);
         if (link != null) {
             detach(why, null);
         }

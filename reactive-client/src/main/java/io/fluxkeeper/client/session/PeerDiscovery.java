@@ -7,17 +7,20 @@ import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Referral;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
- * Periodically fetches the members' addresses, so that the client can find the ensemble even after all its configured
- * peers have been replaced. Confined to the client's event loop.
+ * Learns the members' addresses, by polling and from the {@link Referral} of a removed peer, so that the client can find
+ * the ensemble even after all its configured peers have been replaced. Confined to the client's event loop.
  */
 final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
     /**
@@ -27,6 +30,8 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
     static final Duration INITIAL_DELAY = Duration.ofSeconds(2);
 
     static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
 
     private final ClientLoop loop;
     private final Addresses addresses;
@@ -42,7 +47,7 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
 
     void attached(Link attached) {
         stop();
-        addresses.reached();
+
         if (enabled) {
             link = attached;
             next = loop.after(INITIAL_DELAY, this::poll);
@@ -55,6 +60,19 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
         if (next != null) {
             next.dispose();
             next = null;
+        }
+    }
+
+    /** Adds the addresses of a referral. It replaces none, because its sender may have missed later membership changes. */
+    void learnFrom(String message) {
+        if (enabled) {
+            try {
+                addresses.addDiscovered(Referral.addressesIn(message).stream()
+                        .map(Address::parse)
+                        .toList());
+            } catch (IllegalArgumentException malformed) {
+                LOG.debug("ignoring a malformed referral: {}", message);
+            }
         }
     }
 
@@ -77,12 +95,18 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
                         + memberAddress.substring(last)));
             }
         }
-        addresses.setDiscovered(discovered);
+        if (written && discovered.size() < members.members().size()) {
+            // Departing voters are listed without an address, and may still be the only peers that serve.
+            addresses.addDiscovered(discovered);
+        } else {
+            addresses.setDiscovered(discovered);
+        }
     }
 
     /** Stops polling if the server is too old to support the request. The known addresses stay in use. */
     @Override
     public void onRefused(ServerReply.Refused refused, int any) {
+        learnFrom(refused.message());
         if (refused.code().next() == ErrorCode.Next.BAD_REQUEST) {
             stop();
         }

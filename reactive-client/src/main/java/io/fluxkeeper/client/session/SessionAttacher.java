@@ -265,6 +265,9 @@ final class SessionAttacher {
         }
 
         private void onStatus(ServerReply.Status status) {
+            if (status.serving()) {
+                addresses.reached();
+            }
             if (status.serving() || !listener.needsServingPeer()) {
                 done(null);
             } else {
@@ -277,6 +280,7 @@ final class SessionAttacher {
         @Override
         public void onReply(ServerReply.SessionOpened opened, int any) {
             if (attempt == this) {
+                addresses.reached();
                 done(opened);
             }
         }

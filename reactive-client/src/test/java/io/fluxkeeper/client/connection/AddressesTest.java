@@ -2,8 +2,10 @@ package io.fluxkeeper.client.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -39,5 +41,29 @@ class AddressesTest {
         addresses.setDiscovered(List.of(LEARNED));
         addresses.setDiscovered(List.of());
         assertThat(next(4)).doesNotContain(LEARNED);
+    }
+
+    @Test
+    void aClientThatLeavesADiscoveredPeerTriesAnotherFirst() {
+        addresses.addDiscovered(List.of(LEARNED, new Address("d", 1)));
+        Address first = next(3).get(2);
+        addresses.reached();
+
+        assertThat(next(3)).doesNotContain(first);
+    }
+
+    @Test
+    void clientsSpreadOverDiscoveredPeers() {
+        List<Address> members = List.of(LEARNED, new Address("d", 1), new Address("e", 1));
+        Random random = new Random(1);
+        Set<Address> chosen = new HashSet<>();
+        for (int client = 0; client < 20; client++) {
+            Addresses own = new Addresses(GIVEN.subList(0, 1), random);
+            own.addDiscovered(members);
+            own.next();
+            chosen.add(own.next());
+        }
+
+        assertThat(chosen).hasSameElementsAs(members);
     }
 }

@@ -74,6 +74,11 @@ public final class FrontPort implements ClientPort {
     }
 
     @Override
+    public void disconnectAll(String reason) {
+        connections.keySet().forEach(connection -> close(connection, reason));
+    }
+
+    @Override
     public void endOfBatch() {
         filled.forEach(Outbox::submit);
         filled.clear();

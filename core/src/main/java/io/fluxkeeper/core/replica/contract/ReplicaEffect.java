@@ -60,6 +60,8 @@ public sealed interface ReplicaEffect {
 
         void onCloseConnection(CloseConnection effect);
 
+        void onCloseAllConnections(CloseAllConnections effect);
+
         void onAppliedUpTo(AppliedUpTo effect);
 
         void onFlushRows(FlushRows effect);
@@ -238,6 +240,14 @@ public sealed interface ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onCloseConnection(this);
+        }
+    }
+
+    /** Close the connections of all clients, including those that the replica keeps no state for. */
+    record CloseAllConnections(String reason) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onCloseAllConnections(this);
         }
     }
 

@@ -19,6 +19,9 @@ public interface ClientPort {
 
     void close(long connection, String reason);
 
+    /** Closes the open connections, and keeps accepting new ones. Only a host with real clients needs it. */
+    default void disconnectAll(String reason) {}
+
     /** Called after the last effect of a batch, to flush the output collected for each event loop. */
     void endOfBatch();
 }

@@ -110,6 +110,11 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
+        public void onCloseAllConnections(ReplicaEffect.CloseAllConnections effect) {
+            clients.disconnectAll(effect.reason());
+        }
+
+        @Override
         public void onAppliedUpTo(ReplicaEffect.AppliedUpTo effect) {
             storage.committed(effect.zxid());
             listener.applied(effect.zxid());

@@ -72,6 +72,8 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     private @Nullable String warning;
 
+    private List<String> successors = List.of();
+
     public MembershipProcessor(ReplicaContext context, Consumer<ReplicaEffect> effects) {
         this.context = context;
         this.effects = effects;
@@ -121,8 +123,24 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     private void addressesChanged() {
         learned = addresses.announcedListAfter(listZxid);
+        if (wanted != null && addresses.trusts(wanted)) {
+            successors = successorsIn(wanted);
+        }
         linksOutdated = true;
         updateWarning();
+    }
+
+    /** The members' client addresses if a trusted member list has removed this peer; otherwise empty. */
+    public List<String> successors() {
+        return successors;
+    }
+
+    private List<String> successorsIn(MemberList list) {
+        return list.peers().containsKey(context.config.ensemble().self())
+                ? List.of()
+                : list.peers().values().stream()
+                        .map(member -> member.host() + ":" + member.clientPort())
+                        .toList();
     }
 
     public void foreignPeer(ReplicaInput.ForeignPeer peer) {
@@ -186,6 +204,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
         if (!znode.mzxid().equals(listZxid)) {
             listZxid = znode.mzxid();
             MemberList list = MemberList.of(znode.data()); // cannot fail: the list was validated before it was logged
+            // A list that replaces a trusted one while this peer runs cannot have come with a copied directory.
+            boolean trusted =
+                    context.everServed && (wanted == null || !successors.isEmpty() || addresses.trusts(wanted));
+            successors = trusted ? successorsIn(list) : List.of();
             wanted = list;
             context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(list));
             context.broadcast.handle(new Input.MemberListStored(list.voters(), list.addresses()), context.effects);

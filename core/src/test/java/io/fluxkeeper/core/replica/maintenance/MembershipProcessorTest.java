@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.Referral;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.replica.FakeBroadcast;
@@ -175,5 +178,49 @@ class MembershipProcessorTest {
                     assertThat(members.version()).isZero();
                     assertThat(members.members()).isNotEmpty();
                 });
+    }
+
+    @Test
+    void aRemovedPeerNamesTheMembersWhenItRejectsALoginAndWhenItStops() {
+        peer.leads();
+        raise();
+        ask(ANYBODY, write("4=d:1:2\n5=[::1]:3:4\n"));
+        peer.ticks(1);
+        assertThat(peer.asked(ReplicaEffect.CloseAllConnections.class)).isEmpty();
+
+        // A login is a linearizable read.
+        peer.looks()
+                .drain(ReplicaHarness.asks(1, "login", new ClientRequest.Sync(ReadStamp.NONE)))
+                .ticks(ReplicaConfig.Bounds.DEFAULT.readWaitTicks());
+        peer.broadcastEmits(new Effect.LeaderTransferDone());
+        peer.drain(new ReplicaInput.ShutDown());
+
+        assertThat(Referral.addressesIn(((Refused) peer.reply("login")).message()))
+                .containsExactly("d:2", "[::1]:4");
+        assertThat(peer.asked(ReplicaEffect.CloseAllConnections.class))
+                .extracting(ReplicaEffect.CloseAllConnections::reason)
+                .containsExactly("this peer is no longer a member of the ensemble; the members are at d:2,[::1]:4");
+    }
+
+    @Test
+    void aCopiedDirectoryDoesNotSendClientsToTheOriginalEnsemble() {
+        peer.leads();
+        raise();
+        ask(ANYBODY, write("4=d:1:2\n"));
+        Ensemble elsewhere = new Ensemble(
+                ReplicaHarness.SELF,
+                List.of(ReplicaHarness.SELF),
+                new TreeMap<>(Map.of(ReplicaHarness.SELF, "copy:1:2")));
+        Replica copy = new Replica(
+                new ReplicaConfig(elsewhere, 2, ReplicaHarness.TICK_MILLIS, ReplicaConfig.Bounds.DEFAULT, "test"),
+                new FakeBroadcast(),
+                peer.state(),
+                0);
+        List<ReplicaEffect> effects = new ArrayList<>();
+
+        copy.endOfBatch(effects);
+        copy.handle(ReplicaHarness.asks(1, "members", new ClientRequest.ListMembers()), 0, effects);
+
+        assertThat(effects).last().asString().contains("NOT_SERVING").doesNotContain("d:2");
     }
 }
