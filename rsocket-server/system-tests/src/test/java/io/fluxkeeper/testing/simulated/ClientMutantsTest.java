@@ -1,0 +1,65 @@
+package io.fluxkeeper.testing.simulated;
+
+import static io.fluxkeeper.testing.simulated.SourceMutant.CLIENT;
+import static io.fluxkeeper.testing.simulated.SourceMutant.CORE;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Shows that each check of {@link ClientChaos} can fail. */
+class ClientMutantsTest {
+
+    private static final int SEEDS_MAX = 100;
+
+    static Stream<SourceMutant> mutants() {
+        return Stream.of(
+                new SourceMutant(
+                        "a watcher stays at a peer without a quorum",
+                        WatchCheck.CURRENT,
+                        List.of(
+                                new SourceMutant.Edit(
+                                        CORE + "replica/session/StallEvictor",
+                                        "context.mayRead()",
+                                        "!context.status.stalled()"),
+                                new SourceMutant.Edit(CLIENT + "session/ClientSession", "lagProbe.schedule();", ""))),
+                new SourceMutant(
+                        "a watch resumes from its last bookmark",
+                        WatchCheck.COMPLETE,
+                        CLIENT + "watch/WatchSubscription",
+                        "advance(behind);",
+                        ""),
+                new SourceMutant(
+                        "a lease counts from the heartbeat's response",
+                        LeaseCheck.NAME,
+                        CLIENT + "session/Heartbeats",
+                        "> 0) { lease = new Lease(session, sentNanos);",
+                        "> 0) { lease = new Lease(session, host.loop().nanos());"),
+                new SourceMutant(
+                        "only a quorum can give up a damaged block",
+                        ClientChaos.SERVES,
+                        CORE + "replica/RewriteProcessor",
+                        "++fetchTicks >= context.ticksOf(PLACEHOLDER_WAIT_MILLIS)",
+                        "false"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void theMutantStillApplies(SourceMutant mutant) throws IOException {
+        mutant.requireApplies();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("mutants")
+    @Timeout(900)
+    void theSimulationNoticesTheBug(SourceMutant mutant, @TempDir Path classes) throws Exception {
+        mutant.requireNoticed(classes, ClientChaos.class, 1, SEEDS_MAX);
+    }
+}
