@@ -110,7 +110,7 @@ public sealed interface Input {
         }
     }
 
-    /** A peer of this ensemble has rejected a link, because it has removed this peer or is linked with its replacement. */
+    /** A peer of this ensemble has rejected a link, and may have removed or replaced this peer. */
     record Excluded(PeerId by, MembershipReport report) implements Input {
         @Override
         public void handledBy(Handler handler) {

@@ -13,9 +13,9 @@ import io.fluxkeeper.core.consensus.membership.DuplicateIdGuard;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.InitialState;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.Supersession;
 import io.fluxkeeper.core.consensus.membership.UnsafeRecovery;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.consensus.membership.VoterTracker;
@@ -43,6 +43,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     private final LeaderTimeout leaderTimeout;
     private final UnsafeRecovery recovery;
     private final DuplicateIdGuard duplicateIdGuard;
+    private final Supersession supersession;
     private final int recoveryTimeoutTicks;
 
     /** Whether this peer is part of an established quorum, as last reported to the other peers. */
@@ -69,9 +70,6 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      */
     private boolean suspended;
 
-    /** The last report that has superseded this peer's configuration without being stored. */
-    private @Nullable MembershipReport supersededBy;
-
     private Effects effects = NO_EFFECTS;
     private long now;
     private long snapshotProgressAt;
@@ -96,6 +94,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         this.wasLearner = recovered.membership() == Membership.LEARNER;
         this.recoveryTimeoutTicks = recoveryTimeoutTicks;
         this.duplicateIdGuard = new DuplicateIdGuard(recoveryTimeoutTicks);
+        this.supersession = new Supersession(this, recoveryTimeoutTicks);
         this.recovery = new UnsafeRecovery(this, recovered.acceptsLoss(), recoveryTimeoutTicks);
     }
 
@@ -236,49 +235,29 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         }
     }
 
-    /** Stops a majority that returns after an unsafe recovery, which would otherwise serve as a second ensemble. */
+    public final boolean isSuperseded() {
+        return supersession.isConfirmed();
+    }
+
     final void onExcluded(Input.Excluded excluded) {
-        MembershipReport theirs = excluded.report();
-        boolean linkedSince = linkTo(excluded.by()) != 0;
-        if (linkedSince || !voterTracker.isSupersededBy(theirs)) {
-            return;
-        }
-        if (voterTracker.adopt(excluded.by(), theirs, this)) {
-            startElection(supersededNote(theirs.voters().peers(), true));
-        } else {
-            supersededBy = theirs;
-            if (duplicateIdGuard.onReport(excluded.by(), false, now)) {
-                startElection("");
-            }
+        if (supersession.onReport(excluded.by(), excluded.report())) {
+            startElection("");
         }
     }
 
     /** A message for the operator if this peer is no longer a member; otherwise empty. */
     final String removedNote() {
-        if (ensemble.isSelfRemoved()) {
-            return voterTracker.removedNote();
-        }
-        if (supersededBy != null && duplicateIdGuard.isActive(now) && voterTracker.isSupersededBy(supersededBy)) {
-            return supersededNote(supersededBy.voters().peers(), false);
-        }
-        boolean superseded = voterTracker.committedIn() > promised()
-                && bootstrap.isVoter()
-                && !voterTracker.isVoter(self())
-                && ensemble.voters().contains(self())
-                && !recovery.isAccepted();
-        return superseded ? supersededNote(voterTracker.quorum().voters(), true) : "";
-    }
-
-    private static String supersededNote(Set<PeerId> voters, boolean stored) {
-        return "the ensemble has continued without this peer, with the voters " + voters
-                + ". This peer has stopped serving, and keeps its data, which may have writes that they lack. To continue with this data, stop those voters"
-                + (stored ? " and start this peer once with --accept-loss" : "")
-                + ". Otherwise save it with `fluxkeeper backup --allow-stale`, and stop this peer";
+        String removed = voterTracker.removedNote();
+        return removed.isEmpty() && !recovery.isAccepted() ? supersession.note() : removed;
     }
 
     /** Whether this peer takes part in elections. */
     public final boolean mayElect() {
-        return bootstrap.isVoter() && !suspended && !duplicateIdGuard.isActive(now) && voterTracker.isVoter(self());
+        return bootstrap.isVoter()
+                && !suspended
+                && !supersession.isActive()
+                && !duplicateIdGuard.isActive(now)
+                && voterTracker.isVoter(self());
     }
 
     /**
@@ -324,6 +303,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** Whether this peer may follow {@code other}; null until {@code other} has sent its configuration. */
     public final @Nullable Boolean mayLead(PeerId other) {
+        if (supersession.isActive()) {
+            return false;
+        }
         return membershipStatePeers.contains(other) ? voterTracker.mayLead(other) : Boolean.TRUE;
     }
 

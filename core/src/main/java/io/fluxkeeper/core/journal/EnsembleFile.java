@@ -33,6 +33,7 @@ public final class EnsembleFile {
     private static final String LOSS = "loss";
     private static final String WRITTEN = "written";
     private static final String SYNCED = "synced";
+    private static final String SUPERSEDED = "superseded";
     private static final String CRC = "crc";
 
     private EnsembleFile() {}
@@ -133,6 +134,10 @@ public final class EnsembleFile {
         if (membership.hasMemberList()) {
             text.append(WRITTEN).append(" members\n");
         }
+        VoterSet successor = membership.supersededBy();
+        if (successor != null) {
+            append(text, SUPERSEDED, successor);
+        }
         if (membership.syncedBallot() != 0) {
             text.append(SYNCED).append(' ').append(membership.syncedBallot()).append('\n');
         }
@@ -160,6 +165,7 @@ public final class EnsembleFile {
         boolean lossAccepted = false;
         boolean written = false;
         long syncedBallot = 0;
+        VoterSet successor = null;
         for (String line : lines) {
             String[] fields = line.split(" ");
             switch (fields[0]) {
@@ -169,11 +175,13 @@ public final class EnsembleFile {
                 case MET -> met.put(peer(fields[1]), new Boot(Long.parseLong(fields[2]), parseNonce(fields[3])));
                 case LOSS -> lossAccepted = true;
                 case WRITTEN -> written = true;
+                case SUPERSEDED -> successor = parseVoterSet(fields);
                 case SYNCED -> syncedBallot = Long.parseLong(fields[1]);
                 default -> {}
             }
         }
-        return new PersistedMembership(members(committed, proposed), starts, met, lossAccepted, written, syncedBallot);
+        return new PersistedMembership(
+                members(committed, proposed), starts, met, lossAccepted, written, syncedBallot, successor);
     }
 
     private static @Nullable JointConfig members(@Nullable VoterSet committed, List<VoterSet> proposed) {

@@ -178,7 +178,7 @@ record ForcedConfigModel(
             PeerId from = new PeerId(hearing.from());
             VoterTracker electorate = new VoterTracker(
                     new Ensemble(self, List.of(self, from)),
-                    new PersistedMembership(peer.members(), BootHistory.NONE, new TreeMap<>(), false, false, 0));
+                    new PersistedMembership(peer.members(), BootHistory.NONE, new TreeMap<>(), false, false, 0, null));
             MembershipState greeting = new MembershipState(
                     BootHistory.NONE,
                     sender.votes(),

@@ -4,7 +4,9 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  * because the rejection of an RSocket SETUP can carry nothing else. Earlier releases only log it.
  */
 final class ExclusionNotice {
-    private static final String IDS = "\\[([0-9, ]{1,1300})]";
-    private static final Pattern NOTICE = Pattern.compile("; configuration (\\d{1,18})\\.(-?\\d{1,9}) has the voters "
-            + IDS + " of the (listed|configured) peers " + IDS + "$");
+    private static final Pattern NOTICE =
+            Pattern.compile("; configuration (\\d{1,18})\\.(-?\\d{1,9}) has the voters \\[([0-9, ]{1,1300})]"
+                    + " of the (listed|configured) peers \\{([-0-9=, ]{1,4400})}$");
 
     private ExclusionNotice() {}
 
     static String format(MembershipReport report) {
         VoterSet voters = report.voters();
         return "; configuration " + voters.leadership() + "." + voters.number() + " has the voters " + voters.peers()
-                + " of the " + (report.listed() ? "listed" : "configured") + " peers " + report.peers();
+                + " of the " + (report.listed() ? "listed" : "configured") + " peers " + report.addresses();
     }
 
     /** Returns null unless the rejection ends with a valid notice. */
@@ -39,7 +41,7 @@ final class ExclusionNotice {
             return new Input.Excluded(
                     from,
                     new MembershipReport(
-                            voters, ids(notice.group(5)), notice.group(4).equals("listed")));
+                            voters, addresses(notice.group(5)), notice.group(4).equals("listed")));
         } catch (IllegalArgumentException invalidId) {
             return null;
         }
@@ -51,5 +53,16 @@ final class ExclusionNotice {
             ids.add(new PeerId(Integer.parseInt(id)));
         }
         return ids;
+    }
+
+    private static SortedMap<PeerId, Integer> addresses(String map) {
+        SortedMap<PeerId, Integer> addresses = new TreeMap<>();
+        for (String entry : map.split(", ", -1)) {
+            int sign = entry.indexOf('=');
+            addresses.put(
+                    new PeerId(Integer.parseInt(entry.substring(0, Math.max(0, sign)))),
+                    Integer.parseInt(entry.substring(sign + 1)));
+        }
+        return addresses;
     }
 }

@@ -143,7 +143,7 @@ final class PeerListener {
                 refusal = config.tls().verifyHost(connection.channel(), remotePeers.hostOf(slot.peer()));
             }
             if (refusal != null) {
-                return reject(handshake.peer(), refusal);
+                return reject(handshake.peer(), refusal + foreign.noticeFor(handshake));
             }
             refusals.remove(handshake.peer());
             PeerLink accepted = new PeerLink(
@@ -166,12 +166,11 @@ final class PeerListener {
         if (reportClaim(caller, channel) && caller.isForeign(foreign.ensembleId())) {
             return reject(caller.peer(), caller.foreignEnsembleRejection(foreign.ensembleId()));
         }
-        PeerSlot member = caller.peer() < 1 ? null : remotePeers.slot(new PeerId(caller.peer()));
-        boolean excluded = member == null || member.current() != null;
-        String message = excluded ? reason + foreign.noticeFor(caller) : reason;
-        return member != null && caller.peer() < caller.target()
-                ? Mono.error(new RejectedSetupException(message))
-                : reject(caller.peer(), message);
+        String message = reason + foreign.noticeFor(caller);
+        boolean isProbe = caller.peer() > 0
+                && caller.peer() < caller.target()
+                && remotePeers.peers().contains(new PeerId(caller.peer()));
+        return isProbe ? Mono.error(new RejectedSetupException(message)) : reject(caller.peer(), message);
     }
 
     private @Nullable String rejectionReason(ConnectionSetupPayload setup, PeerHandshake handshake, PeerSlot slot) {
@@ -193,7 +192,7 @@ final class PeerListener {
         if (current != null && current.incarnation() != handshake.incarnation()) {
             // Another process with the caller's id is still linked. If that process has died, its link will go down
             // shortly, and the caller's retry will then succeed.
-            return handshake.duplicateProcessRejection(current.remote()) + foreign.noticeFor(handshake);
+            return handshake.duplicateProcessRejection(current.remote());
         }
         return null;
     }

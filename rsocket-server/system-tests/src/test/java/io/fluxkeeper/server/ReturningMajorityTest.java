@@ -3,10 +3,11 @@ package io.fluxkeeper.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.znode.MemberList;
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -90,20 +91,23 @@ class ReturningMajorityTest {
         try (LocalMachines machines = impatient(consensus)) {
             startThree(machines);
             machines.stop(1, 2, 3);
-            machines.start(3, ConfigKey.ACCEPT_LOSS, "true", 4, 5, 3);
+            machines.start(3, ConfigKey.ACCEPT_LOSS, "true", 1, 2, 3);
             machines.awaitServing(3);
-            machines.start(1, 4, 5, 3);
-            machines.start(2, 4, 5, 3);
-            machines.awaitServing(4, 5);
+            byte[] replaced = ZnodeData.text(machines.flag(4, 5, 3).replace(',', '\n'));
+            machines.ask(3, client -> client.raw().create(MemberList.PATH, replaced));
 
             machines.start(1, 1, 2, 3);
             machines.start(2, 1, 2, 3);
-
             awaitSuperseded(machines, 1, 2);
+
+            machines.start(1, 4, 5, 3);
+            machines.start(2, 4, 5, 3);
             machines.create(4, "/new");
-            assertThat(machines.names(5)).contains("new");
-            assertThat(List.of(1, 2))
-                    .noneMatch(old -> machines.peer(old).status().serving());
+            assertThat(machines.names(5)).containsExactly("both", "new");
+            machines.stop(1, 2, 3);
+            machines.start(1, 1, 2, 3);
+            machines.start(2, 1, 2, 3);
+            awaitSuperseded(machines, 1, 2);
         }
     }
 

@@ -61,6 +61,7 @@ public final class Ensemble {
      */
     public void adoptMemberList(SortedSet<PeerId> voters, SortedMap<PeerId, String> allMembers) {
         memberListStored = true;
+        report = null; // the next tick publishes the new list
         quorum = new Quorum(voters);
         SortedSet<PeerId> all = new TreeSet<>(allMembers.keySet());
         all.add(self);
@@ -173,6 +174,9 @@ public final class Ensemble {
     }
 
     void publish(@Nullable VoterSet voters) {
-        report = voters == null ? null : new MembershipReport(voters, peers, memberListStored);
+        MembershipReport last = report;
+        if (last == null || !last.voters().equals(voters)) {
+            report = voters == null ? null : MembershipReport.of(voters, this);
+        }
     }
 }

@@ -1,13 +1,37 @@
 package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
-import java.util.SortedSet;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * What a peer tells a caller that it has removed or replaced.
+ * What a peer tells a caller of its own ensemble whose link it rejects.
  *
  * @param voters its committed configuration
- * @param peers the wanted members; they include the caller's id if another process has that id
+ * @param addresses a hash of the address of each wanted member
  * @param listed whether those come from the member list, and not merely from {@code --ensemble}
  */
-public record MembershipReport(VoterSet voters, SortedSet<PeerId> peers, boolean listed) {}
+public record MembershipReport(VoterSet voters, SortedMap<PeerId, Integer> addresses, boolean listed) {
+    static MembershipReport of(VoterSet voters, Ensemble ensemble) {
+        SortedMap<PeerId, Integer> addresses = new TreeMap<>();
+        ensemble.addresses().forEach((peer, address) -> addresses.put(peer, hash(address)));
+        return new MembershipReport(voters, addresses, ensemble.hasMemberList());
+    }
+
+    /** Whether the reporting peer has that member at the same address, so that it is neither removed nor replaced. */
+    boolean agreesOn(PeerId member, Ensemble ours) {
+        String address = ours.addresses().get(member);
+        return address != null && Objects.equals(addresses.get(member), hash(address));
+    }
+
+    /** False for a forced configuration that only flags stand behind, since they can be a mistake. */
+    boolean isConfirmed() {
+        return listed || !voters.isForced();
+    }
+
+    private static int hash(String address) {
+        return address.toLowerCase(Locale.ROOT).hashCode();
+    }
+}

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasMemberList whether there is a member list, which overrides the members in {@code --ensemble}
  * @param syncedBallot Multi-Paxos: the ballot of the last leader whose recovered values this peer has durably accepted; 0
  *     if unknown
+ * @param supersededBy the newest configuration with which the ensemble has continued without this peer; see {@link Supersession}
  */
 public record PersistedMembership(
         @Nullable JointConfig members,
@@ -26,9 +27,10 @@ public record PersistedMembership(
         SortedMap<PeerId, Boot> met,
         boolean lossAccepted,
         boolean hasMemberList,
-        long syncedBallot) {
+        long syncedBallot,
+        @Nullable VoterSet supersededBy) {
     public static final PersistedMembership NONE =
-            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false, 0);
+            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false, 0, null);
 
     public PersistedMembership {
         met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
@@ -37,7 +39,8 @@ public record PersistedMembership(
     public PersistedMembership with(@Nullable JointConfig newMembers) {
         return Objects.equals(newMembers, members)
                 ? this
-                : new PersistedMembership(newMembers, boots, met, lossAccepted, hasMemberList, syncedBallot);
+                : new PersistedMembership(
+                        newMembers, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy);
     }
 
     /** Uses the configured peers as the initial configuration, unless a configuration is already known. */
@@ -46,13 +49,13 @@ public record PersistedMembership(
     }
 
     public PersistedMembership with(BootHistory newBoots) {
-        return new PersistedMembership(members, newBoots, met, lossAccepted, hasMemberList, syncedBallot);
+        return new PersistedMembership(members, newBoots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy);
     }
 
     public PersistedMembership withLossAccepted(boolean accepted) {
         return accepted == lossAccepted
                 ? this
-                : new PersistedMembership(members, boots, met, accepted, hasMemberList, syncedBallot);
+                : new PersistedMembership(members, boots, met, accepted, hasMemberList, syncedBallot, supersededBy);
     }
 
     /** Whether a member list is stored and {@code self} needs other voters to form a quorum. */
@@ -62,11 +65,13 @@ public record PersistedMembership(
 
     /** Returns a copy with {@code hasMemberList} set to true. */
     public PersistedMembership withMemberList() {
-        return hasMemberList ? this : new PersistedMembership(members, boots, met, lossAccepted, true, syncedBallot);
+        return hasMemberList
+                ? this
+                : new PersistedMembership(members, boots, met, lossAccepted, true, syncedBallot, supersededBy);
     }
 
     public PersistedMembership withSyncedBallot(long ballot) {
-        return new PersistedMembership(members, boots, met, lossAccepted, hasMemberList, ballot);
+        return new PersistedMembership(members, boots, met, lossAccepted, hasMemberList, ballot, supersededBy);
     }
 
     public PersistedMembership met(PeerId peer, Boot boot) {
@@ -75,6 +80,10 @@ public record PersistedMembership(
         }
         TreeMap<PeerId, Boot> next = new TreeMap<>(met);
         next.put(peer, boot);
-        return new PersistedMembership(members, boots, next, lossAccepted, hasMemberList, syncedBallot);
+        return new PersistedMembership(members, boots, next, lossAccepted, hasMemberList, syncedBallot, supersededBy);
+    }
+
+    PersistedMembership withSupersededBy(VoterSet successor) {
+        return new PersistedMembership(members, boots, met, lossAccepted, hasMemberList, syncedBallot, successor);
     }
 }

@@ -66,7 +66,7 @@ public final class UnsafeRecovery {
     }
 
     private boolean isAlreadySoleVoter() {
-        return peer.bootstrap.isVoter() && peer.voterTracker.isSoleVoter();
+        return peer.bootstrap.isVoter() && peer.voterTracker.isSoleVoter() && !peer.isSuperseded();
     }
 
     private boolean hasNewestData() {

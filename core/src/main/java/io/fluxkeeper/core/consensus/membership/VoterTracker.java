@@ -221,39 +221,22 @@ public final class VoterTracker {
         ensemble.publish(hearsay || awaitsMemberList() ? null : committed);
     }
 
-    /** The epoch or ballot of the committed configuration; 0 if there is none. */
-    public long committedIn() {
-        JointConfig ours = persisted.members();
-        return ours == null ? 0 : ours.committed().leadership();
+    /** See {@link PersistedMembership#supersededBy}. */
+    @Nullable VoterSet supersededBy() {
+        return persisted.supersededBy();
     }
 
-    /**
-     * Whether the ensemble has continued without this peer. A forced configuration is left to {@link ForcedConfigResolver}
-     * while its peer still accepts links from the rest of our quorum.
-     */
-    public boolean isSupersededBy(MembershipReport theirs) {
-        JointConfig ours = persisted.members();
-        boolean stillMeet = theirs.voters().isForced()
-                && quorum.isReachedBy(theirs.peers())
-                && !theirs.peers().contains(ensemble.self());
-        return ours != null && theirs.voters().isNewerThan(ours.committed()) && !stillMeet;
+    /** The epoch or ballot that an unsafe recovery must exceed to end a {@link Supersession}; 0 if there was none. */
+    public long supersededIn() {
+        VoterSet successor = supersededBy();
+        return successor == null ? 0 : successor.leadership();
     }
 
-    /**
-     * Stores a configuration that supersedes ours, if that ends the old ensemble for good, and returns whether it did. It
-     * would not if old peers could form a quorum of it, because new machines have their ids. A forced configuration counts
-     * as committed only after a change of the member list, since a flag can be a mistake.
-     */
-    public boolean adopt(PeerId from, MembershipReport theirs, Callbacks callbacks) {
-        VoterSet voters = theirs.voters();
-        if (theirs.peers().contains(ensemble.self())
-                || voters.peers().contains(ensemble.self())
-                || voters.isForced() && !theirs.listed()
-                || new Quorum(voters.peers()).isReachedWhere(id -> !id.equals(from) && isVoter(id))) {
-            return false;
+    void onSuperseded(VoterSet successor, Callbacks callbacks) {
+        VoterSet known = supersededBy();
+        if (known == null || successor.isNewerThan(known)) {
+            change(persisted.withSupersededBy(successor), callbacks);
         }
-        commitConfig(new VoterSet(voters.leadership(), Math.max(0, voters.number()), voters.peers()), callbacks);
-        return true;
     }
 
     public void linkDown(PeerId peer) {

@@ -111,7 +111,7 @@ final class PaxosPeer extends LinkedPeer {
 
     @Override
     protected long promiseFarAhead() {
-        saw(new Ballot(voterTracker.committedIn()));
+        saw(new Ballot(voterTracker.supersededIn()));
         Ballot ballot = Ballot.of(Ballot.max(seen, log.promised()).round() + RECOVERY_ROUND_GAP, self());
         saw(ballot);
         log.promise(ballot);

@@ -161,7 +161,7 @@ final class ZabPeer extends LinkedPeer {
     @Override
     protected long promiseFarAhead() {
         long epoch =
-                Math.max(Math.max(epochSeen, log.acceptedEpoch()), voterTracker.committedIn()) + RECOVERY_EPOCH_GAP;
+                Math.max(Math.max(epochSeen, log.acceptedEpoch()), voterTracker.supersededIn()) + RECOVERY_EPOCH_GAP;
         sawEpoch(epoch);
         log.promise(epoch);
         return epoch;

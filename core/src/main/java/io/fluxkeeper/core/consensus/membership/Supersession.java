@@ -1,0 +1,85 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.LinkedPeer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a peer from voting and following while it knows that the ensemble has continued without it. Otherwise a majority that
+ * returns after an unsafe recovery would serve as a second ensemble. This ends when a link brings the peer a configuration that
+ * is at least as new.
+ */
+public final class Supersession {
+    private final LinkedPeer peer;
+    private final int timeoutTicks;
+
+    /** A configuration that counts only while its peer keeps reporting it. */
+    private @Nullable VoterSet unconfirmed;
+
+    private long reportedUntil;
+
+    public Supersession(LinkedPeer peer, int timeoutTicks) {
+        this.peer = peer;
+        this.timeoutTicks = timeoutTicks;
+    }
+
+    /** Returns whether the report has superseded this peer, which must then leave its role. */
+    public boolean onReport(PeerId from, MembershipReport theirs) {
+        if (peer.linkTo(from) != 0 || !isUnknown(theirs.voters()) || willLink(from, theirs)) {
+            return false;
+        }
+        boolean wasActive = isActive();
+        if (theirs.isConfirmed()) {
+            peer.voterTracker.onSuperseded(theirs.voters(), peer);
+        } else {
+            unconfirmed = theirs.voters();
+            reportedUntil = peer.now() + timeoutTicks;
+        }
+        return !wasActive;
+    }
+
+    /** If a quorum still links with the peer of a forced configuration, {@link ForcedConfigResolver} decides. */
+    private boolean willLink(PeerId from, MembershipReport theirs) {
+        return theirs.agreesOn(peer.self(), peer.ensemble)
+                || theirs.voters().isForced()
+                        && peer.voterTracker
+                                .quorum()
+                                .isReachedWhere(id -> id.equals(from) || theirs.agreesOn(id, peer.ensemble));
+    }
+
+    /** Whether only a link or an unsafe recovery can end the supersession. */
+    public boolean isConfirmed() {
+        return isUnknown(peer.voterTracker.supersededBy());
+    }
+
+    public boolean isActive() {
+        return successor() != null;
+    }
+
+    private @Nullable VoterSet successor() {
+        VoterSet confirmed = peer.voterTracker.supersededBy();
+        if (isUnknown(confirmed)) {
+            return confirmed;
+        }
+        return peer.now() < reportedUntil && isUnknown(unconfirmed) ? unconfirmed : null;
+    }
+
+    private boolean isUnknown(@Nullable VoterSet voters) {
+        JointConfig ours = peer.voterTracker.members();
+        return voters != null
+                && ours != null
+                && voters.isNewerThan(ours.committed())
+                && ours.proposed().stream().allMatch(voters::isNewerThan);
+    }
+
+    /** A message for the operator; empty unless this peer is superseded. */
+    public String note() {
+        VoterSet voters = successor();
+        return voters == null
+                ? ""
+                : "the ensemble has continued without this peer, with the voters " + voters.peers()
+                        + ". This peer has stopped serving, and keeps its data, which may have writes that they lack. To continue with this data, stop those voters"
+                        + (isConfirmed() ? " and start this peer once with --accept-loss" : "")
+                        + ". Otherwise save it with `fluxkeeper backup --allow-stale`, and stop this peer";
+    }
+}
