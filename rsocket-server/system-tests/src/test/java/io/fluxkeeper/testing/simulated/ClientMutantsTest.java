@@ -36,11 +36,11 @@ class ClientMutantsTest {
                         "advance(behind);",
                         ""),
                 new SourceMutant(
-                        "a lease counts from the heartbeat's response",
+                        "the leader expires a session a quarter too early",
                         LeaseCheck.NAME,
-                        CLIENT + "session/Heartbeats",
-                        "> 0) { lease = new Lease(session, sentNanos);",
-                        "> 0) { lease = new Lease(session, host.loop().nanos());"),
+                        CORE + "replica/session/SessionProcessor",
+                        "ticks(view.timeoutMillis())",
+                        "ticks(view.timeoutMillis() * 3 / 4)"),
                 new SourceMutant(
                         "only a quorum can give up a damaged block",
                         ClientChaos.SERVES,
