@@ -21,6 +21,9 @@ final class RewriteProcessor implements ReplicaProcessor {
     /** How long a peer that can ask others waits for a copy, or for a quorum to drop the block, before it writes a placeholder. */
     private static final int PLACEHOLDER_WAIT_MILLIS = FETCH_WAIT_MILLIS + 2_000;
 
+    /** The same wait for a peer that is stopping, which must end well within {@code shutdownTimeout}. */
+    private static final int STOPPING_WAIT_MILLIS = 4_000;
+
     private final ReplicaContext context;
     private final Checkpointer checkpointer;
     private final SpaceReclaimer reclaimer;
@@ -122,7 +125,8 @@ final class RewriteProcessor implements ReplicaProcessor {
         }
         boolean due =
                 linked.getAsBoolean() ? ++fetchTicks >= context.ticksOf(PLACEHOLDER_WAIT_MILLIS) : afterRewrite != null;
-        if (due && context.state.semanticsVersion() >= SemanticsVersion.BLOCK_PLACEHOLDERS) {
+        boolean stopsSoon = afterRewrite != null && fetchTicks >= context.ticksOf(STOPPING_WAIT_MILLIS);
+        if ((due || stopsSoon) && context.state.semanticsVersion() >= SemanticsVersion.BLOCK_PLACEHOLDERS) {
             checkpointer.flushAll(effects.get());
             effects.get().add(new ReplicaEffect.RewriteRows(context.state.markLost(missingBlocks)));
             missingBlocks = List.of();
