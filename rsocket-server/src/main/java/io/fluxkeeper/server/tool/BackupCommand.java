@@ -119,6 +119,14 @@ final class BackupCommand extends Tool {
             }
             try (InputStream body = connection.getInputStream()) {
                 reader.read(body);
+            } catch (IOException failed) {
+                // The JDK has no type for a chunked response that the peer has aborted.
+                throw "Premature EOF".equals(failed.getMessage())
+                        ? new IOException(
+                                admin.address()
+                                        + " aborted the backup; its log says why. If its state file is damaged, try again when that is repaired, which a graceful restart completes",
+                                failed)
+                        : failed;
             }
             stale = connection.getHeaderField(BackupPage.STALE_HEADER) != null;
             if (stale) {
