@@ -374,6 +374,13 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         ticked();
         String reason =
                 leaderTransfer.isOverdue() ? "leader transfer timed out before any follower caught up" : whyStepDown();
+        if (reason == null && pings.isQuorumLagging(timing.syncTicks())) {
+            reason = "heartbeat timeout: a quorum of followers answers only with a long delay";
+            // Otherwise they would keep following until the backlog of old pings has trickled through.
+            for (PeerId follower : followers.keySet()) {
+                peer.disconnect(follower, reason);
+            }
+        }
         if (reason != null) {
             stepDown(reason);
             return;

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.consensus.lead;
 
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.LinkedPeer;
+import java.util.ArrayDeque;
 
 /**
  * Confirms leadership with rounds of pings (heartbeats). If a quorum responds to a round, no newer leader existed when
@@ -10,12 +11,18 @@ import io.fluxkeeper.core.consensus.LinkedPeer;
  * guarantee.
  */
 public final class QuorumPings {
+    /** How many heartbeat timeouts a round may stay unconfirmed. By then, clients' heartbeats and syncs time out. */
+    private static final int LAG_TIMEOUTS_MAX = 4;
+
     private final LinkedPeer peer;
     private final LeaderRole<?> leading;
     private final int pingTicks;
     private final ReadIndexes reads = new ReadIndexes();
     private long round;
     private long pingedAt = -1;
+
+    /** The newest round at each tick, from the oldest that no quorum has answered. */
+    private final ArrayDeque<Long> unconfirmed = new ArrayDeque<>();
 
     QuorumPings(LinkedPeer peer, LeaderRole<?> leading, int pingTicks) {
         this.peer = peer;
@@ -49,7 +56,21 @@ public final class QuorumPings {
         }
     }
 
+    /** Whether a quorum answers only very old rounds. Links that trickle would otherwise keep a useless leader in office. */
+    boolean isQuorumLagging(int syncTicks) {
+        return unconfirmed.size() > (long) LAG_TIMEOUTS_MAX * syncTicks;
+    }
+
     void tick() {
+        if (leading.isServing()) {
+            // A follower that has yet to answer is still synchronizing, which has its own timeouts.
+            long confirmed = leading.quorumHighest(
+                    follower -> follower.answeredRound() == 0 ? round : follower.answeredRound(), round);
+            unconfirmed.add(round);
+            while (!unconfirmed.isEmpty() && unconfirmed.peek() <= confirmed) {
+                unconfirmed.remove();
+            }
+        }
         if (leading.mayPing() && (pingedAt < 0 || peer.now() - pingedAt >= pingTicks)) {
             begin();
         }
