@@ -173,7 +173,7 @@ public final class PaxosMutants {
                             "if (!from.equals(leader)) {"),
             Mutant.of(
                     "a leader serves before what it found is decided",
-                    "sync is linearizable, registers",
+                    "read index, sync is linearizable, registers",
                     LEADING,
                     "!foundLast.isAfter(peer.log.decided()) && sync.isDone() && isQuorum(PaxosFollower::isSynced)",
                     "true"));
