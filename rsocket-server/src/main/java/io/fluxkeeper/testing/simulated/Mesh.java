@@ -18,6 +18,9 @@ final class Mesh {
      */
     private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** The demand of both lanes of a real link. Further frames wait at the sender, which discards them when it closes the link. */
+    private static final int FRAMES_IN_FLIGHT_MAX = 16 + 4;
+
     private final World world;
     private final Map<Long, PeerConnection> links = new TreeMap<>();
     private long lastNumber;
@@ -168,6 +171,7 @@ final class Mesh {
                     return;
                 }
                 closed = true;
+                out.discardBeyond(FRAMES_IN_FLIGHT_MAX);
                 out.close();
                 host.submit(new Input.LinkDown(partner.id(), number));
                 if (endAt(partner).closed) {

@@ -46,6 +46,13 @@ final class Wire {
         closed = true;
     }
 
+    /** On a wire that trickles, drops the messages that flow control would have kept in the sender's queue. */
+    void discardBeyond(int credit) {
+        while (!closed && inFlight.size() > credit && network.trickleNanos(from.machine(), to.machine()) > 0) {
+            inFlight.removeLast();
+        }
+    }
+
     /** Closes the wire, and drops a random number of the latest messages in flight. */
     void reset(RandomGenerator random) {
         if (!closed) {
