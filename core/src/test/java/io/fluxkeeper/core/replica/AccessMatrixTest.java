@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.SealedTypes;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
@@ -85,16 +86,10 @@ class AccessMatrixTest {
 
         Set<Object> kinds = new HashSet<>(List.of(CreateOption.values()));
         Stream.of(ClientRequest.class, FifoRequest.class, Operation.class, Condition.class, ReadOperation.class)
-                .flatMap(AccessMatrixTest::kindsOf)
+                .flatMap(SealedTypes::kindsOf)
                 .filter(kind -> !WITHOUT_LISTS.contains(kind))
                 .forEach(kinds::add);
         assertThat(scene.kinds()).containsExactlyInAnyOrderElementsOf(kinds);
-    }
-
-    private static Stream<Class<?>> kindsOf(Class<?> type) {
-        return type.isSealed()
-                ? Stream.of(type.getPermittedSubclasses()).flatMap(AccessMatrixTest::kindsOf)
-                : Stream.of(type);
     }
 
     /** The other znode's ACL grants exactly what the row needs there. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
+import static io.fluxkeeper.core.SealedTypes.kindsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -181,12 +181,6 @@ class SimulationIT {
         }
 
         assertThat(missing).isEmpty();
-    }
-
-    private static Stream<Class<?>> kindsOf(Class<?> type) {
-        return type.isSealed()
-                ? Stream.of(type.getPermittedSubclasses()).flatMap(SimulationIT::kindsOf)
-                : Stream.of(type);
     }
 
     /** Links stall or trickle in one direction while the clients only send heartbeats. */

@@ -113,8 +113,7 @@ public final class RecipeStreams implements ReplicaProcessor {
     private @Nullable Refused check(ReplicaInput.Subscribed input, RecipeRequest request) {
         Zxid applied = context.state.applied();
         SessionId session = request.owner();
-        Attachments.Attachment attachment = attachments.find(session);
-        if (attachment == null || attachment.connection != input.connection()) {
+        if (attachments.findOn(session, input.connection()) == null) {
             return Refusals.notAttached(context, session);
         }
         if (context.loadingSnapshot) {

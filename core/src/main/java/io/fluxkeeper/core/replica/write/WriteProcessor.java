@@ -387,7 +387,7 @@ public final class WriteProcessor implements ReplicaProcessor {
      * learn the outcome of those writes, so the clients must ask another peer.
      */
     private void disconnectWriters() {
-        String reason = context.hasLeft() ? "this peer is no longer a member of the ensemble" : StallEvictor.REASON;
+        String reason = context.hasLeft() ? StallEvictor.REMOVED : StallEvictor.REASON;
         pendingWrites.all().stream()
                 .map(pending -> pending.connection)
                 .distinct()
