@@ -111,6 +111,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      */
     protected abstract long promiseFarAhead();
 
+    /** Whether that epoch or ballot may follow an unsafe recovery, and this peer has not synchronised with it or a later one. */
+    public abstract boolean hasMissed(long leadership);
+
     /** Leaves the current role and starts a leader election. */
     public abstract void startElection(String note);
 
@@ -240,7 +243,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     final void onExcluded(Input.Excluded excluded) {
-        if (supersession.onReport(excluded.by(), excluded.report())) {
+        if (supersession.onReport(excluded.by(), excluded.report(), serves)) {
             startElection("");
         }
     }
@@ -266,7 +269,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      * immediately and may form a majority. After the first membership change, this method returns false, because by
      * then a majority has the backup or the operator has accepted its loss.
      */
-    protected final boolean lacksInitialState() {
+    private boolean lacksInitialState() {
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
         JointConfig members = voterTracker.members();
         return initial != null
@@ -275,12 +278,31 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                 && !voterTracker.isSoleVoter();
     }
 
+    /**
+     * Whether this peer has heard of its configuration, but lacks the history in which that was committed. Every true quorum has a peer
+     * with that history. Lost peers whose ids were given to new machines have none, although their ids can form a quorum.
+     */
+    public final boolean lacksGeneration() {
+        JointConfig members = voterTracker.members();
+        return members != null
+                && !members.committed().isForced()
+                && hasMissed(members.committed().leadership());
+    }
+
+    /** Whether this peer's data allows it to lead. */
+    protected final boolean canLead() {
+        return !lacksInitialState() && !lacksGeneration();
+    }
+
     /** Whether the peer is a voter or is about to become one. False for an observer. */
     public final boolean isOrWillBeVoter(PeerId peer) {
         return voterTracker.isVoter(peer) || ensemble.voters().contains(peer);
     }
 
     final void onMemberListStored(Input.MemberListStored written) {
+        if (serves && ensemble.isChangedBy(written.voters(), written.allMembers())) {
+            voterTracker.confirmForced(this);
+        }
         ensemble.adoptMemberList(written.voters(), written.allMembers());
         voterTracker.onMemberListStored(this);
         broadcastMembershipState();
@@ -317,6 +339,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     final void onMembershipState(PeerId from, MembershipState state) {
         if (!bootstrap.holdsBackup()) { // a restored peer must not adopt the old ensemble's configuration
             voterTracker.received(from, state, bootstrap.isVoter(), serves, this);
+            supersession.onMembershipState(from);
+            if (serves && lacksGeneration()) {
+                startElection("");
+            }
         }
     }
 
@@ -367,16 +393,21 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     public final void forceNewEnsemble() {
         voterTracker.forceNewEnsemble(promiseFarAhead(), this);
         bootstrap.forceVote(this);
-        startElection("--accept-loss: this peer is now the only voter, with data up to "
-                + position().last());
+        startElection(
+                "--accept-loss: this peer is now the only voter, with data up to "
+                        + position().last()
+                        + ". Remove or replace the lost peers with `fluxkeeper ensemble`; until then, this peer yields to them if they serve");
     }
 
     final String newestPeerNote() {
-        return recovery.newestPeerNote();
+        return supersession.isActive() || lacksGeneration() ? "" : recovery.newestPeerNote();
     }
 
     final String recoveryNote() {
         String note = recovery.note();
+        if (note.isEmpty() && lacksGeneration()) {
+            return "the voters have changed while this peer was away. It keeps its data, and waits for a peer that took part in the change";
+        }
         return note.isEmpty() && bootstrap.isVoter() && lacksInitialState()
                 ? "waiting for a peer that has the restored backup. If no peer has the backup any more, stop"
                         + " all peers, empty their data directories and restore again"

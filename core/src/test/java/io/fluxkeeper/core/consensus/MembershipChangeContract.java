@@ -6,6 +6,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import java.util.List;
 import java.util.TreeMap;
@@ -458,6 +459,53 @@ public abstract class MembershipChangeContract {
         assertThat(cluster.host(1).applied()).hasSize(2);
         assertThat(cluster.host(1).status().note()).contains("--accept-loss");
         assertThat(settled(cluster, peers(1, 2, 3), 2, 3)).isTrue();
+    }
+
+    @Test
+    void aRecoveryIsFinalOnceTheOperatorHasChangedTheMembers() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        cluster.crash(cluster.host(1));
+        acceptLoss(cluster, true, 1);
+        cluster.isolate(cluster.host(1));
+        cluster.runUntil("two serve", () -> served(cluster, 2, 3));
+        cluster.restart(cluster.host(1));
+        cluster.runUntil("one serves alone", () -> served(cluster, 1));
+        write(cluster, peers(1, 3), 1);
+        cluster.host(1).propose("alone");
+        cluster.settle();
+
+        cluster.healAll();
+
+        cluster.runUntil("the listed peer joins", () -> served(cluster, 1, 3));
+        assertThat(cluster.host(3).applied()).hasSize(2);
+    }
+
+    @Test
+    void aMajorityThatStartsWaitsForTheLinkWithAPeerThatHasContinuedAlone() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        cluster.hosts().forEach(cluster::crash);
+        acceptLoss(cluster, true, 3);
+        cluster.isolate(cluster.host(3));
+        cluster.restart(cluster.host(3));
+        cluster.runUntil("one serves alone", () -> served(cluster, 3));
+        commit(cluster, "b");
+        TreeMap<PeerId, Integer> places = new TreeMap<>();
+        cluster.ids.forEach(peer -> places.put(peer, ("peer" + peer + ":1:2").hashCode()));
+        MembershipReport report =
+                new MembershipReport(cluster.host(3).disk().memory().members().committed(), places);
+
+        for (int id : List.of(1, 2)) {
+            cluster.restart(cluster.host(id));
+            write(cluster, peers(1, 2, 3), id);
+            cluster.host(id).handle(new Input.Excluded(new PeerId(3), report));
+        }
+        cluster.ticks(50);
+        cluster.healAll();
+
+        cluster.runUntil("all serve", cluster::allServe);
+        assertThat(cluster.hosts()).allMatch(host -> host.applied().size() == 2);
     }
 
     @Test

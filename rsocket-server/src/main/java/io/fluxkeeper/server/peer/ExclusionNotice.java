@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class ExclusionNotice {
     private static final Pattern NOTICE =
             Pattern.compile("; configuration (\\d{1,18})\\.(-?\\d{1,9}) has the voters \\[([0-9, ]{1,1300})]"
-                    + " of the (listed|configured) peers \\{([-0-9=, ]{1,4400})}$");
+                    + " of the peers \\{([-0-9=, ]{1,4400})}$");
 
     private ExclusionNotice() {}
 
     static String format(MembershipReport report) {
         VoterSet voters = report.voters();
         return "; configuration " + voters.leadership() + "." + voters.number() + " has the voters " + voters.peers()
-                + " of the " + (report.listed() ? "listed" : "configured") + " peers " + report.addresses();
+                + " of the peers " + report.addresses();
     }
 
     /** Returns null unless the rejection ends with a valid notice. */
@@ -38,10 +38,7 @@ final class ExclusionNotice {
         try {
             VoterSet voters = new VoterSet(
                     Long.parseLong(notice.group(1)), Integer.parseInt(notice.group(2)), ids(notice.group(3)));
-            return new Input.Excluded(
-                    from,
-                    new MembershipReport(
-                            voters, addresses(notice.group(5)), notice.group(4).equals("listed")));
+            return new Input.Excluded(from, new MembershipReport(voters, addresses(notice.group(4))));
         } catch (IllegalArgumentException invalidId) {
             return null;
         }

@@ -9,9 +9,8 @@ import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,9 +110,10 @@ class ReturningMajorityTest {
         }
     }
 
-    @Test
-    void aRemovedPeerDoesNotMakeTheReplacedOnesAQuorumOfTheNewVoters() {
-        try (LocalMachines machines = impatient("zab")) {
+    @ParameterizedTest
+    @CsvSource({"zab, false", "zab, true", "multi-paxos, true"})
+    void anOldPeerDoesNotMakeTheReplacedOnesAQuorumOfTheNewVoters(String consensus, boolean staysListed) {
+        try (LocalMachines machines = impatient(consensus)) {
             startThree(machines);
             machines.start(4, 1, 2, 3, 4);
             changeMembers(machines, 1, Map.of(4, machines.address(4) + ":observer"));
@@ -132,17 +132,18 @@ class ReturningMajorityTest {
                             2,
                             machines.address(6),
                             3,
-                            "none",
+                            staysListed ? machines.address(3) + ":observer" : "none",
                             4,
                             machines.address(4) + ":voter"));
             machines.awaitServing(5, 6);
 
             machines.startAll(1, 2, 3);
 
-            awaitSuperseded(machines, 1, 2, 3);
+            int[] excluded = staysListed ? new int[] {1, 2} : new int[] {1, 2, 3};
+            awaitSuperseded(machines, excluded);
             await().during(Duration.ofSeconds(6))
                     .atMost(Duration.ofSeconds(20))
-                    .until(() -> Stream.of(1, 2, 3)
+                    .until(() -> IntStream.of(excluded)
                             .noneMatch(old -> machines.peer(old).status().serving()));
         }
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JointConsensus {
     private final LinkedPeer peer;
     private final LeaderRole<?> leading;
-    private int proposedCount;
+
     /** The proposed configuration that this leader is waiting to commit, or null. */
     private @Nullable VoterSet awaited;
 
@@ -43,13 +43,14 @@ final class JointConsensus {
         if (proposed != null) {
             commitWhenPersisted(proposed);
         } else if (peer.voterTracker.isVoter(peer.self())) {
-            enterJointWhenReady(members.committed().peers());
+            enterJointWhenReady(members.committed());
         } else {
             leading.transferLeadership(null); // this leader is no longer a voter
         }
     }
 
-    private void enterJointWhenReady(SortedSet<PeerId> current) {
+    private void enterJointWhenReady(VoterSet committed) {
+        SortedSet<PeerId> current = committed.peers();
         SortedSet<PeerId> desired = peer.ensemble.voters();
         if (desired.equals(current) || !peer.allSupportMembershipChange()) {
             return;
@@ -57,7 +58,7 @@ final class JointConsensus {
         if (new Quorum(current).isReachedWhere(this::isFollowingAndAgrees)
                 && new Quorum(desired).isReachedWhere(this::isFollowingAndAgrees)
                 && areReady(desired, current)) {
-            peer.enterJointConfig(new VoterSet(leading.leadership(), ++proposedCount, desired));
+            peer.enterJointConfig(committed.next(leading.leadership(), desired));
         }
     }
 

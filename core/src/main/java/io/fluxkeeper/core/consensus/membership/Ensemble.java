@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus.membership;
 import io.fluxkeeper.core.PeerId;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -67,6 +68,17 @@ public final class Ensemble {
         all.add(self);
         peers = Collections.unmodifiableSortedSet(all);
         addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(allMembers));
+    }
+
+    /** Whether a member list differs in more than this peer's own address, which is all that a test copy would change. */
+    public boolean isChangedBy(SortedSet<PeerId> voters, SortedMap<PeerId, String> allMembers) {
+        return !voters.equals(voters()) || !withoutSelf(allMembers).equals(withoutSelf(addresses));
+    }
+
+    private Map<PeerId, String> withoutSelf(Map<PeerId, String> members) {
+        Map<PeerId, String> others = new TreeMap<>(members);
+        others.remove(self);
+        return others;
     }
 
     /**

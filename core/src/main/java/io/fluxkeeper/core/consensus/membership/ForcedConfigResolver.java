@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 
 /**
  * Decides which configuration wins when two peers meet and one may have a forced configuration (from unsafe recovery).
- * A forced configuration is provisional until a majority commits a new one. Until then, it loses to an ordinary
+ * A forced configuration is provisional until a majority commits a new one, or the operator changes the members. Until then, it loses to an ordinary
  * configuration whose peers are serving.
  *
  * @param self this peer

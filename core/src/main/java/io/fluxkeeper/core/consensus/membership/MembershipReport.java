@@ -11,24 +11,18 @@ import java.util.TreeMap;
  *
  * @param voters its committed configuration
  * @param addresses a hash of the address of each wanted member
- * @param listed whether those come from the member list, and not merely from {@code --ensemble}
  */
-public record MembershipReport(VoterSet voters, SortedMap<PeerId, Integer> addresses, boolean listed) {
+public record MembershipReport(VoterSet voters, SortedMap<PeerId, Integer> addresses) {
     static MembershipReport of(VoterSet voters, Ensemble ensemble) {
         SortedMap<PeerId, Integer> addresses = new TreeMap<>();
         ensemble.addresses().forEach((peer, address) -> addresses.put(peer, hash(address)));
-        return new MembershipReport(voters, addresses, ensemble.hasMemberList());
+        return new MembershipReport(voters, addresses);
     }
 
     /** Whether the reporting peer has that member at the same address, so that it is neither removed nor replaced. */
     boolean agreesOn(PeerId member, Ensemble ours) {
         String address = ours.addresses().get(member);
         return address != null && Objects.equals(addresses.get(member), hash(address));
-    }
-
-    /** False for a forced configuration that only flags stand behind, since they can be a mistake. */
-    boolean isConfirmed() {
-        return listed || !voters.isForced();
     }
 
     private static int hash(String address) {

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a peer from voting and following while it knows that the ensemble has continued without it. Otherwise a majority that
  * returns after an unsafe recovery would serve as a second ensemble. This ends when a link brings the peer a configuration that
- * is at least as new.
+ * is at least as new. Even then, the peer {@link LinkedPeer#lacksGeneration cannot lead} until it has followed the new generation.
  */
 public final class Supersession {
     private final LinkedPeer peer;
     private final int timeoutTicks;
 
-    /** A configuration that counts only while its peer keeps reporting it. */
+    /** A forced configuration, which can be a mistake. It counts only while its peer keeps reporting it. */
     private @Nullable VoterSet unconfirmed;
 
     private long reportedUntil;
@@ -24,27 +24,38 @@ public final class Supersession {
     }
 
     /** Returns whether the report has superseded this peer, which must then leave its role. */
-    public boolean onReport(PeerId from, MembershipReport theirs) {
-        if (peer.linkTo(from) != 0 || !isUnknown(theirs.voters()) || willLink(from, theirs)) {
+    public boolean onReport(PeerId from, MembershipReport theirs, boolean serves) {
+        VoterSet voters = theirs.voters();
+        if (peer.linkTo(from) != 0 || !isMissed(voters)) {
             return false;
         }
         boolean wasActive = isActive();
-        if (theirs.isConfirmed()) {
-            peer.voterTracker.onSuperseded(theirs.voters(), peer);
-        } else {
-            unconfirmed = theirs.voters();
+        if (!voters.isForced()) {
+            if (!theirs.agreesOn(peer.self(), peer.ensemble)) {
+                peer.voterTracker.onSuperseded(voters, peer);
+            }
+        } else if (!serves || !willLink(from, theirs)) {
+            // A peer that has just started waits for the link, or it could elect a leader first and overrule the
+            // recovery.
+            unconfirmed = voters;
             reportedUntil = peer.now() + timeoutTicks;
         }
-        return !wasActive;
+        return !wasActive && isActive();
+    }
+
+    /** From now on, {@link ForcedConfigResolver} decides on that peer's forced configuration. */
+    public void onMembershipState(PeerId from) {
+        if (unconfirmed != null && unconfirmed.peers().contains(from)) {
+            unconfirmed = null;
+        }
     }
 
     /** If a quorum still links with the peer of a forced configuration, {@link ForcedConfigResolver} decides. */
     private boolean willLink(PeerId from, MembershipReport theirs) {
         return theirs.agreesOn(peer.self(), peer.ensemble)
-                || theirs.voters().isForced()
-                        && peer.voterTracker
-                                .quorum()
-                                .isReachedWhere(id -> id.equals(from) || theirs.agreesOn(id, peer.ensemble));
+                || peer.voterTracker
+                        .quorum()
+                        .isReachedWhere(id -> id.equals(from) || theirs.agreesOn(id, peer.ensemble));
     }
 
     /** Whether only a link or an unsafe recovery can end the supersession. */
@@ -64,6 +75,10 @@ public final class Supersession {
         return peer.now() < reportedUntil && isUnknown(unconfirmed) ? unconfirmed : null;
     }
 
+    private boolean isMissed(VoterSet voters) {
+        return isUnknown(voters) || peer.lacksGeneration() && peer.hasMissed(voters.leadership());
+    }
+
     private boolean isUnknown(@Nullable VoterSet voters) {
         JointConfig ours = peer.voterTracker.members();
         return voters != null
@@ -74,12 +89,14 @@ public final class Supersession {
 
     /** A message for the operator; empty unless this peer is superseded. */
     public String note() {
-        VoterSet voters = successor();
+        VoterSet recorded = peer.voterTracker.supersededBy();
+        boolean lasting = recorded != null && isMissed(recorded);
+        VoterSet voters = lasting ? recorded : successor();
         return voters == null
                 ? ""
                 : "the ensemble has continued without this peer, with the voters " + voters.peers()
                         + ". This peer has stopped serving, and keeps its data, which may have writes that they lack. To continue with this data, stop those voters"
-                        + (isConfirmed() ? " and start this peer once with --accept-loss" : "")
+                        + (lasting ? " and start this peer once with --accept-loss" : "")
                         + ". Otherwise save it with `fluxkeeper backup --allow-stale`, and stop this peer";
     }
 }

@@ -27,6 +27,16 @@ public record VoterSet(long leadership, int number, SortedSet<PeerId> peers) {
         return new VoterSet(leadership, -peer.value(), new TreeSet<>(java.util.List.of(peer)));
     }
 
+    /** The ordinary configuration that replaces this forced one. Those of two peers keep their order. */
+    VoterSet confirmed() {
+        return new VoterSet(leadership, number + PeerId.MAX, peers);
+    }
+
+    /** The configuration that the given leader proposes after this one. */
+    public VoterSet next(long proposer, SortedSet<PeerId> voters) {
+        return new VoterSet(proposer, proposer == leadership ? Math.max(0, number) + 1 : 1, voters);
+    }
+
     /** Whether this configuration was forced by unsafe recovery rather than agreed by a majority. */
     public boolean isForced() {
         return number < 0;

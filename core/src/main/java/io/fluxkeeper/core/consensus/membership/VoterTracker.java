@@ -226,10 +226,13 @@ public final class VoterTracker {
         return persisted.supersededBy();
     }
 
-    /** The epoch or ballot that an unsafe recovery must exceed to end a {@link Supersession}; 0 if there was none. */
-    public long supersededIn() {
+    /** The epoch or ballot that an unsafe recovery must exceed to outrank every configuration that this peer has heard of. */
+    public long newestLeadership() {
         VoterSet successor = supersededBy();
-        return successor == null ? 0 : successor.leadership();
+        JointConfig members = members();
+        return Math.max(
+                successor == null ? 0 : successor.leadership(),
+                members == null ? 0 : members.committed().leadership());
     }
 
     void onSuperseded(VoterSet successor, Callbacks callbacks) {
@@ -258,6 +261,17 @@ public final class VoterTracker {
         JointConfig alone = new JointConfig(VoterSet.forced(ensemble.self(), leadership), List.of());
         // A damaged journal may have lost the votes that replaced older ones, so all remaining votes count again.
         change(persisted.with(alone).withSyncedBallot(0), callbacks);
+    }
+
+    /** Makes the configuration that this peer has forced final, because the operator has changed the members under it. */
+    public void confirmForced(Callbacks callbacks) {
+        JointConfig members = persisted.members();
+        if (members != null
+                && members.committed().isForced()
+                && members.proposed().isEmpty()
+                && isSoleVoter()) {
+            commitConfig(members.committed().confirmed(), callbacks);
+        }
     }
 
     /**

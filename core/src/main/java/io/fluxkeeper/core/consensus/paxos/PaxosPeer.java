@@ -110,8 +110,15 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     @Override
+    public boolean hasMissed(long leadership) {
+        long synced = voterTracker.syncedBallot(); // earlier releases record none
+        return new Ballot(leadership).round() >= RECOVERY_ROUND_GAP
+                && leadership > (synced == 0 ? promised() : Math.max(synced, log.lastAcceptedBallot()));
+    }
+
+    @Override
     protected long promiseFarAhead() {
-        saw(new Ballot(voterTracker.supersededIn()));
+        saw(new Ballot(voterTracker.newestLeadership()));
         Ballot ballot = Ballot.of(Ballot.max(seen, log.promised()).round() + RECOVERY_ROUND_GAP, self());
         saw(ballot);
         log.promise(ballot);
@@ -163,7 +170,7 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     void propose(boolean takeOver) {
-        if (!lacksInitialState()) {
+        if (canLead()) {
             roleChange().propose(takeOver);
         }
     }

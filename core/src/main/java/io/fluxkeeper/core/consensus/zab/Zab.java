@@ -70,7 +70,7 @@ public final class Zab extends RolePeer<ZabRole> {
 
     @Override
     protected boolean rulesOutMissedRecovery(long leadership) {
-        return leadership < ZabPeer.RECOVERY_EPOCH_GAP || leadership <= peer.log.currentEpoch();
+        return !peer.hasMissed(leadership);
     }
 
     @Override

@@ -159,9 +159,14 @@ final class ZabPeer extends LinkedPeer {
     }
 
     @Override
+    public boolean hasMissed(long leadership) {
+        return leadership >= RECOVERY_EPOCH_GAP && leadership > log.currentEpoch();
+    }
+
+    @Override
     protected long promiseFarAhead() {
-        long epoch =
-                Math.max(Math.max(epochSeen, log.acceptedEpoch()), voterTracker.supersededIn()) + RECOVERY_EPOCH_GAP;
+        long epoch = Math.max(Math.max(epochSeen, log.acceptedEpoch()), voterTracker.newestLeadership())
+                + RECOVERY_EPOCH_GAP;
         sawEpoch(epoch);
         log.promise(epoch);
         return epoch;
@@ -189,7 +194,7 @@ final class ZabPeer extends LinkedPeer {
     }
 
     void lead() {
-        if (!lacksInitialState()) {
+        if (canLead()) {
             roleChange().lead();
         }
     }
