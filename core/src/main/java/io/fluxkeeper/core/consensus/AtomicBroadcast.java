@@ -85,6 +85,11 @@ public interface AtomicBroadcast {
     /** The voting configuration as this peer knows it; null if it knows none yet. */
     @Nullable JointConfig members();
 
+    /** See {@link LinkedPeer#lacksGeneration}. */
+    default boolean lacksGeneration() {
+        return false;
+    }
+
     /**
      * Explains why a leader transfer cannot happen right now; returns null if the transfer can start.
      *

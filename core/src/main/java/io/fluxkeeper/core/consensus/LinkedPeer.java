@@ -300,7 +300,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     final void onMemberListStored(Input.MemberListStored written) {
-        if (serves && ensemble.isChangedBy(written.voters(), written.allMembers())) {
+        // A list with this peer as the only voter may have been written under a release that confirmed nothing.
+        if (written.voters().equals(Set.of(self()))
+                || serves && ensemble.isChangedBy(written.voters(), written.allMembers())) {
             voterTracker.confirmForced(this);
         }
         ensemble.adoptMemberList(written.voters(), written.allMembers());

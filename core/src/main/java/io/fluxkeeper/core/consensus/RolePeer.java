@@ -317,6 +317,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
+    public final boolean lacksGeneration() {
+        return peer.lacksGeneration();
+    }
+
+    @Override
     public final long quorumHeardTick() {
         Leadership leading = leadership();
         return leading == null ? -1 : leading.quorumHeardAt();

@@ -200,6 +200,11 @@ public final class BroadcastDisk {
         memory = PersistedMembership.NONE;
     }
 
+    /** As if a release before 0.6.0 had written the disk. */
+    void forgetSyncedBallot() {
+        memory = memory.withSyncedBallot(0);
+    }
+
     public PersistedMembership memory() {
         return memory;
     }

@@ -509,6 +509,32 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
+    void aPeerWithALongerAbandonedHistoryNeverLeads() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        cluster.crash(cluster.host(1));
+        cluster.runUntil("two serve", () -> served(cluster, 2, 3));
+        List.of("b", "c", "d", "e").forEach(lost -> commit(cluster, lost));
+        cluster.crash(cluster.host(2));
+        cluster.crash(cluster.host(3));
+        cluster.host(2).wipe();
+        cluster.host(3).disk().forgetSyncedBallot();
+        acceptLoss(cluster, true, 1);
+        cluster.restart(cluster.host(1));
+        cluster.restart(cluster.host(2));
+        cluster.runUntil("three are voters", () -> served(cluster, 1, 2) && settled(cluster, peers(1, 2, 3), 1, 2));
+        cluster.restart(cluster.host(3));
+        cluster.ticks(100);
+
+        cluster.crash(cluster.host(1));
+        cluster.ticks(100);
+        cluster.restart(cluster.host(1));
+
+        cluster.runUntil("the survivors serve", () -> served(cluster, 1, 2));
+        assertThat(cluster.host(2).applied()).hasSize(1);
+    }
+
+    @Test
     void oldReleasePeersDoNotChangeMembership() {
         BroadcastCluster cluster = serving(5, 3);
         cluster.greets = false;

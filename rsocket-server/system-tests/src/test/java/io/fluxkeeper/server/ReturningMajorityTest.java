@@ -148,6 +148,32 @@ class ReturningMajorityTest {
         }
     }
 
+    /** The survivor has the lowest id, so the old and the new machines both dial it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aReplacedPeerDoesNotTakeItsIdBackWhileItsSuccessorRestarts(String consensus) {
+        try (LocalMachines machines = impatient(consensus)) {
+            startThree(machines);
+            machines.names(2);
+            machines.stop(1, 2, 3);
+            machines.start(1, ConfigKey.ACCEPT_LOSS, "true", 1, 2, 3);
+            machines.awaitServing(1);
+            machines.start(2, 1, 5, 6);
+            machines.start(3, 1, 5, 6);
+            changeMembers(machines, 1, Map.of(2, machines.address(5), 3, machines.address(6)));
+            machines.awaitServing(5, 6);
+            machines.stop(5);
+
+            machines.start(2, 1, 2, 3);
+
+            await().atMost(LocalMachines.SOON)
+                    .until(() -> machines.get(2, "/readyz").body().contains("list its id at another address"));
+            machines.start(2, 1, 5, 6);
+            machines.awaitServing(5);
+            assertThat(machines.peer(2).status().serving()).isFalse();
+        }
+    }
+
     /** An unsafe recovery waits for ten times {@code initTicks}, which is four seconds here. */
     private LocalMachines impatient(String consensus) {
         return new LocalMachines(directory, consensus)

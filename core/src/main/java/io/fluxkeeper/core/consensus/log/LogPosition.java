@@ -6,7 +6,7 @@ import io.fluxkeeper.core.Zxid;
  * How up to date a peer's log is. Positions compare by epoch first, then by last zxid.
  *
  * @param current the epoch of the last leader that the peer synchronized with; 0 under Multi-Paxos, where decided logs
- *     never diverge
+ *     diverge only by an unsafe recovery, and -1 at a peer that has missed one
  * @param last the log's last zxid
  */
 public record LogPosition(long current, Zxid last) implements Comparable<LogPosition> {

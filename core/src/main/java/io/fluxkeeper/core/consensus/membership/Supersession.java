@@ -95,6 +95,7 @@ public final class Supersession {
         return voters == null
                 ? ""
                 : "the ensemble has continued without this peer, with the voters " + voters.peers()
+                        + (voters.peers().contains(peer.self()) ? ", whose ids may belong to new machines" : "")
                         + ". This peer has stopped serving, and keeps its data, which may have writes that they lack. To continue with this data, stop those voters"
                         + (lasting ? " and start this peer once with --accept-loss" : "")
                         + ". Otherwise save it with `fluxkeeper backup --allow-stale`, and stop this peer";

@@ -154,6 +154,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
     @Override
     protected void onMembershipState(PeerId from) {
+        peer.rememberMissedRecovery();
         PaxosMessage.Heartbeat heartbeat = deferredHeartbeats.remove(from);
         if (heartbeat != null) {
             heartbeat(from, heartbeat);

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -106,14 +107,32 @@ final class PaxosPeer extends LinkedPeer {
 
     @Override
     public LogPosition position() {
-        return new LogPosition(0, log.contiguousLast());
+        return new LogPosition(lacksGeneration() ? -1 : 0, log.contiguousLast());
     }
 
     @Override
     public boolean hasMissed(long leadership) {
         long synced = voterTracker.syncedBallot(); // earlier releases record none
-        return new Ballot(leadership).round() >= RECOVERY_ROUND_GAP
-                && leadership > (synced == 0 ? promised() : Math.max(synced, log.lastAcceptedBallot()));
+        Ballot own = new Ballot(synced == 0 ? promised() : Math.max(synced, log.lastAcceptedBallot()));
+        long round = new Ballot(leadership).round();
+        // Half of the gap allows for the elections that the abandoned history has had since.
+        return round >= RECOVERY_ROUND_GAP && round - own.round() >= RECOVERY_ROUND_GAP / 2;
+    }
+
+    /** Without a synced ballot, the next promise would hide a missed recovery. The lowest ballot voids no vote. */
+    void rememberMissedRecovery() {
+        JointConfig members = voterTracker.members();
+        if (voterTracker.syncedBallot() == 0
+                && promised() > 0
+                && members != null
+                && hasMissed(members.committed().leadership())) {
+            voterTracker.onSynced(1, this);
+        }
+    }
+
+    /** A candidate copies the longest decided log among its promises, which must not be that of an abandoned history. */
+    boolean mayPromise() {
+        return mayElect() && !lacksGeneration();
     }
 
     @Override

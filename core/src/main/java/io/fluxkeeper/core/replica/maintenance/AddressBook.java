@@ -5,6 +5,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
 import io.fluxkeeper.core.znode.MemberList;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.StringJoiner;
@@ -128,6 +130,23 @@ final class AddressBook {
             }
         }
         return null;
+    }
+
+    /** The connected peers whose member list has given this peer's id to another address. */
+    List<PeerId> listingSelfElsewhere(@Nullable MemberList ownList) {
+        String own = configured.get(self);
+        List<PeerId> peers = new ArrayList<>();
+        announced.forEach((peer, announcement) -> {
+            MemberList list = announcement.list();
+            String listed = list == null ? null : list.addresses().get(self);
+            if (own != null
+                    && listed != null
+                    && !Ensemble.peerAddress(own).equalsIgnoreCase(Ensemble.peerAddress(listed))
+                    && (ownList == null ? !isWildcard(own) : !isListedAt(ownList, self, listed))) {
+                peers.add(peer);
+            }
+        });
+        return peers;
     }
 
     /** Describes the running peers that are not at their listed address; null if there are none. */

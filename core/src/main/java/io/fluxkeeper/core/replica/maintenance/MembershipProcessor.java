@@ -48,6 +48,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
      */
     private static final int FOREIGN_CONTACT_MILLIS = 10_000;
 
+    /** How long a replaced peer waits before it asks again whether it is listed. */
+    private static final int REPLACED_RETRY_MILLIS = 10_000;
+
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> effects;
     private final AddressBook addresses;
@@ -73,6 +76,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
     private @Nullable String warning;
 
     private List<String> successors = List.of();
+
+    /** The peers that have replaced this one, each with the tick until which it gets no link. */
+    private final SortedMap<PeerId, Long> avoided = new TreeMap<>();
 
     public MembershipProcessor(ReplicaContext context, Consumer<ReplicaEffect> effects) {
         this.context = context;
@@ -153,6 +159,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     @Override
     public void tick() {
+        linksOutdated |= avoided.values().removeIf(until -> until <= context.tick);
         if (warning != null) { // The warning about another ensemble expires over time, so refresh it.
             updateWarning();
         }
@@ -160,7 +167,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     private void updateWarning() {
         String foreign = context.config.ensemble().foreign().warning();
-        String mismatch = wanted == null ? null : addresses.mismatchWarning(wanted);
+        String mismatch = !avoided.isEmpty()
+                ? "the ensemble has continued without this peer: the peers " + avoided.keySet()
+                        + " list its id at another address. Stop it, or correct its --ensemble"
+                : wanted == null ? null : addresses.mismatchWarning(wanted);
         warning = foreign == null ? mismatch : mismatch == null ? foreign : foreign + "; " + mismatch;
     }
 
@@ -185,6 +195,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
         // A peer that has not joined an ensemble ignores announced member lists: they may come from an ensemble that it
         // will never join.
         boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
+        if (!serves) {
+            avoidIfReplaced();
+        }
         LinkInputs now = new LinkInputs(
                 learns ? learned : wanted,
                 context.broadcast.members(),
@@ -197,6 +210,21 @@ public final class MembershipProcessor implements ReplicaProcessor {
             reported = now;
             linksOutdated = false;
             effects.accept(new ReplicaEffect.PeersWanted(links(now)));
+        }
+    }
+
+    /**
+     * A link belongs to the first process that calls with an id. A peer that was replaced after an unsafe recovery gives its links up, or
+     * it would take its successor's place during a restart, and the successors could form a second quorum.
+     */
+    private void avoidIfReplaced() {
+        if (context.state.applied().equals(Zxid.ZERO) || !context.broadcast.lacksGeneration()) {
+            return;
+        }
+        for (PeerId peer : addresses.listingSelfElsewhere(wanted)) {
+            if (avoided.putIfAbsent(peer, context.tick + context.ticksOf(REPLACED_RETRY_MILLIS)) == null) {
+                addressesChanged();
+            }
         }
     }
 
@@ -267,6 +295,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
         if (known.followed != null) {
             links.putIfAbsent(known.followed, "");
         }
+        links.keySet().removeAll(avoided.keySet());
         return links;
     }
 

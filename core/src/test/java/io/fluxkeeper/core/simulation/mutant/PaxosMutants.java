@@ -101,7 +101,7 @@ public final class PaxosMutants {
                     .and(PROPOSER, "Invariant.check(!decidedMax.isAfter(decided)", "Invariant.check(true")
                     .and(
                             "consensus/paxos/PaxosLooking",
-                            "peer.mayElect() && (!peer.log.decided().isAfter(theirs.last()) || !peer.reachesQuorum())",
+                            "peer.mayPromise() && (!peer.log.decided().isAfter(theirs.last()) || !peer.reachesQuorum())",
                             "peer.mayElect()"),
             Mutant.of(
                             "a ballot used again after a restart",
