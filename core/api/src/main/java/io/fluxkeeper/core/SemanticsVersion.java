@@ -120,6 +120,9 @@ public final class SemanticsVersion {
     /** From this version on, a placeholder may stand in for a block of the change log or the undo log that has no intact copy. */
     public static final int BLOCK_PLACEHOLDERS = 8;
 
+    /** The undo log keeps versions by their lifetime, and its default room follows the tree's size. */
+    public static final int RESTORE_POINTS = 8;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

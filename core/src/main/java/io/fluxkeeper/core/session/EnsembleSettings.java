@@ -97,7 +97,7 @@ public record EnsembleSettings(
         return added.getOrDefault(SettingDefinition.UNDO_MILLIS, 0L);
     }
 
-    /** The limit on the undo log, including the blobs that it keeps on disk. */
+    /** The limit on the undo log, including the blobs that it keeps on disk; 0 if its room follows the tree's size. */
     public long undoBytesMax() {
         return added.getOrDefault(SettingDefinition.UNDO_BYTES_MAX, 0L);
     }
@@ -166,6 +166,10 @@ public record EnsembleSettings(
         for (SettingDefinition setting : SettingDefinition.of((int) Math.min(version, Integer.MAX_VALUE))) {
             rows.putIfAbsent(setting.name(), setting.initial());
         }
+        boolean followsTree = version >= SemanticsVersion.RESTORE_POINTS;
+        if (followsTree && semanticsVersion < SemanticsVersion.RESTORE_POINTS) {
+            rows.replace(SettingDefinition.UNDO_BYTES_MAX, SettingDefinition.UNDO_BYTES_INITIAL, 0L);
+        }
         // A general bound also applies to ZooKeeper clients, unless the same change names theirs.
         rows.replace(
                 SettingDefinition.ZOOKEEPER_TIMEOUT_MIN.name(),
@@ -174,7 +178,9 @@ public record EnsembleSettings(
                 SettingDefinition.ZOOKEEPER_TIMEOUT_MAX.name(),
                 changes.getOrDefault("sessionTimeoutMillisMax", (long) zooKeeperTimeoutMillisMax()));
         changes.forEach((name, value) -> {
-            requireChangeable(name, value, rows);
+            if (!(followsTree && name.equals(SettingDefinition.UNDO_BYTES_MAX) && value == 0)) {
+                requireChangeable(name, value, rows);
+            }
             rows.put(name, value);
         });
         EnsembleSettings changed = ofNames(rows);

@@ -34,6 +34,9 @@ public record SettingDefinition(String name, int since, long initial, long min, 
     /** The limit on the undo log's records and on the blobs that they keep on disk. */
     public static final String UNDO_BYTES_MAX = "undoBytesMax";
 
+    /** {@link SemanticsVersion#RESTORE_POINTS} replaces this value by 0, which lets the room follow the tree's size. */
+    static final long UNDO_BYTES_INITIAL = 128 << 20;
+
     /** The minimum session timeout of ZooKeeper clients. Its initial value is ZooKeeper's default. */
     static final SettingDefinition ZOOKEEPER_TIMEOUT_MIN = new SettingDefinition(
             "zooKeeperTimeoutMillisMin", SemanticsVersion.ZOOKEEPER_TIMEOUTS, 4_000, 100, HOUR_MILLIS);
@@ -58,7 +61,7 @@ public record SettingDefinition(String name, int since, long initial, long min, 
             fixed("endedSessionsMax", FIRST, 64),
             new SettingDefinition(REPLY_BYTES_TOTAL_MAX, SemanticsVersion.REPLY_EVICTION, 8 << 20, 1 << 20, 1 << 30),
             new SettingDefinition(UNDO_MILLIS, SemanticsVersion.UNDO, 7 * 24 * HOUR_MILLIS, 0, 366 * 24 * HOUR_MILLIS),
-            new SettingDefinition(UNDO_BYTES_MAX, SemanticsVersion.UNDO, 128 << 20, 64 << 10, 16L << 30),
+            new SettingDefinition(UNDO_BYTES_MAX, SemanticsVersion.UNDO, UNDO_BYTES_INITIAL, 64 << 10, 16L << 30),
             fixed("changeLogCountMax", FIRST, 500_000),
             fixed("changeLogBytesMax", FIRST, 128 << 20)));
 

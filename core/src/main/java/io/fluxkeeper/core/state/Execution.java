@@ -409,7 +409,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             }
         });
         sessions.change(next);
-        undo.reconfigure(next.undoMillis(), next.undoBytesMax());
+        undo.reconfigure(next.semanticsVersion(), next.undoMillis(), next.undoBytesMax());
     }
 
     private Refused systemError() {

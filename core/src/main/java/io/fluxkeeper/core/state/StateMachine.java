@@ -127,7 +127,10 @@ public final class StateMachine {
         this.applied = applied;
         this.lastTimeMillis = lastTimeMillis;
         this.supportedVersion = supportedVersion;
-        undo.configure(sessions.settings().undoMillis(), sessions.settings().undoBytesMax());
+        undo.configure(
+                sessions.settings().semanticsVersion(),
+                sessions.settings().undoMillis(),
+                sessions.settings().undoBytesMax());
     }
 
     /** Applies a log entry whose checksum is not known yet. */
@@ -167,7 +170,7 @@ public final class StateMachine {
         }
         long beforeMillis = lastTimeMillis;
         advanceTime(transaction.timeMillis());
-        undo.begin(zxid, lastTimeMillis, before, beforeMillis);
+        undo.begin(zxid, lastTimeMillis, before, beforeMillis, tree);
         return execution(zxid, payload).run(transaction, values);
     }
 

@@ -284,6 +284,19 @@ public final class Znode {
         return czxid == other.czxid && aversion == other.aversion;
     }
 
+    /** False if the other is missing, or is a later znode at the same path. */
+    public boolean isSameZnodeAs(@Nullable Znode other) {
+        return other != null && czxid == other.czxid;
+    }
+
+    public Zxid czxid() {
+        return new Zxid(czxid);
+    }
+
+    public long ctime() {
+        return ctime;
+    }
+
     public boolean hasMzxidOf(Znode other) {
         return mzxid == other.mzxid;
     }
@@ -293,7 +306,7 @@ public final class Znode {
     }
 
     /** The number of ACL changes. */
-    int aversion() {
+    public int aversion() {
         return aversion;
     }
 

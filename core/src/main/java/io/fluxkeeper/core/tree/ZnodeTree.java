@@ -3,8 +3,10 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.PackedAcl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -56,6 +58,8 @@ public final class ZnodeTree {
 
     /** The sum of {@link ZnodeHeap#rowBytes} over all znodes. */
     private long rowBytes;
+
+    private long contentBytes;
 
     private final DirtyRows dirty = new DirtyRows();
     private final ShapeCheck restored;
@@ -221,6 +225,11 @@ public final class ZnodeTree {
         return ownBytes + znodes.sharedBytes();
     }
 
+    /** The size of all paths, data and ACLs. It is equal on all peers, because the undo log's room depends on it. */
+    public long contentBytes() {
+        return contentBytes;
+    }
+
     /** The estimated heap that the store would need to hold the rows of all znodes. */
     public long rowBytes() {
         return rowBytes;
@@ -322,6 +331,7 @@ public final class ZnodeTree {
         if (before.acl() == znode.acl() && before.ephemeralOwner == znode.ephemeralOwner) {
             ownBytes += ZnodeHeap.dataBytes(entry.path, znode) - ZnodeHeap.dataBytes(entry.path, before);
             rowBytes += znode.heldBytes() - before.heldBytes();
+            contentBytes += znode.dataLength() - before.dataLength();
             quotas.count(entry, 0, znode.dataLength() - before.dataLength(), 0);
             znodes.replace(entry, znode, hash);
         } else {
@@ -347,6 +357,10 @@ public final class ZnodeTree {
         Znode znode = entry.znode;
         ownBytes += sign * entry.ownBytes();
         rowBytes += sign * ZnodeHeap.rowBytes(entry.path, znode);
+        contentBytes += sign
+                * ((long) BinaryWriter.utf8Length(entry.path)
+                        + znode.dataLength()
+                        + PackedAcl.encodedBytes(znode.acl()));
         restricted += sign * restricted(znode);
         if (!quotas.isEmpty()) {
             quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * entry.excess());

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.tree.Znode;
 import java.util.Arrays;
 
 /**
- * Limits how many brief versions the undo log keeps. Without a limit, a client that overwrites the same znodes thousands of times
+ * Tracks the minute, and limits how many brief versions an undo log of semantics version 7 keeps. Without a limit, a client that overwrites the same znodes thousands of times
  * a second would have every value written to disk once more. A version is brief if it was not current at a full minute. Those that
  * lasted less than a second are counted apart, so that a hot znode does not use up the allowance of a sibling that people edit.
  */

@@ -59,6 +59,11 @@ final class Horizons extends SmallRow {
                 horizon.moment.writeTo(out.writeString(label)).writeBoolean(horizon.purged));
     }
 
+    /** The horizon of all paths. */
+    Moment all() {
+        return all;
+    }
+
     Moment steadyFrom() {
         return steadyFrom;
     }

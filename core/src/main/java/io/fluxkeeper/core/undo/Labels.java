@@ -19,6 +19,8 @@ final class Labels {
     /** Bounds the heap that the label of a block takes. */
     private static final int LENGTH_MAX = 128;
 
+    private static final int SEQUENCE_DIGITS = 10;
+
     static final char SLASH = StateTable.SLASH_IN_KEYS;
     private static final char END = '\0';
 
@@ -29,6 +31,27 @@ final class Labels {
         return path.length() + 2 <= LENGTH_MAX
                 ? sortKey(path)
                 : digitOf(path) + keyOf(path.substring(0, LENGTH_MAX - 1));
+    }
+
+    /** Like {@link #of}, but covers all names that differ only in a final sequence number. */
+    static String ofSeries(String path) {
+        int end = path.length();
+        while (path.charAt(end - 1) >= '0' && path.charAt(end - 1) <= '9') {
+            end--;
+        }
+        return path.length() - end < SEQUENCE_DIGITS
+                ? of(path)
+                : digitOf(path) + keyOf(path.substring(0, Math.min(end, LENGTH_MAX - 1)));
+    }
+
+    /** Returns the form in which a block stores its label. A tier's blocks cover all depths, so its code takes the digit's place. */
+    static String stored(Tier tier, String label) {
+        return tier == Tier.UNRANKED ? label : tier.code + label.substring(1);
+    }
+
+    /** The inverse of {@link #stored}. */
+    static String loaded(Tier tier, String stored) {
+        return tier == Tier.UNRANKED ? stored : ANY_DEPTH + stored.substring(1);
     }
 
     private static String sortKey(String path) {

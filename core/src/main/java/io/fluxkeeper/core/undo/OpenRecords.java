@@ -29,6 +29,9 @@ final class OpenRecords {
     /** Sealing also starts when the records and their blobs take this fraction of the log's limit. */
     private static final int WEIGHT_DIVISOR = 16;
 
+    /** The blobs of one tier's block weigh at most about this much, so that a log is dropped in small steps. */
+    private static final int TIER_WEIGHT_MAX = 4 << 20;
+
     /** The last record before a seal overshoots the limit. Without room for it, the whole array would be doubled. */
     private static final int HEADROOM_BYTES = 2 << 10;
 
@@ -84,15 +87,20 @@ final class OpenRecords {
         return sum;
     }
 
-    void add(Moment replaced, String path, Znode znode) {
+    void add(Moment replaced, String path, Znode znode, Tier tier, boolean deleted) {
         int from = out.size();
-        UndoRecords.write(out, replaced, path, znode);
-        added(path, from, UndoRecords.blobBytesOf(znode));
+        UndoRecords.write(out, replaced, path, znode, tier, deleted);
+        added(path, tier, from, UndoRecords.blobBytesOf(znode));
     }
 
-    private void added(String path, int from, int itsBlobBytes) {
+    private void added(String path, Tier tier, int from, int itsBlobBytes) {
         int length = out.size() - from;
-        Item item = new Item(Labels.of(path), from, length, itsBlobBytes, hashes.of(KEY, out.array(), from, length));
+        Item item = new Item(
+                Labels.stored(tier, Labels.of(path)),
+                from,
+                length,
+                itsBlobBytes,
+                hashes.of(KEY, out.array(), from, length));
         items.add(item);
         sorted.add(positionAfter(item.label), item);
         hash += item.hash;
@@ -119,7 +127,7 @@ final class OpenRecords {
         for (UndoRecords records = new UndoRecords(row, 0, row.length); records.next(); ) {
             int from = out.size();
             out.writeRaw(row, records.from(), records.length());
-            added(records.path(), from, records.blobBytes());
+            added(records.path(), records.tier(), from, records.blobBytes());
         }
         dirty = false;
     }
@@ -186,7 +194,58 @@ final class OpenRecords {
     }
 
     /**
-     * If there are too many records for a log of this limit, moves at least half of them into blocks.
+     * While there are too many records for a log of this limit, seals at least half of the heaviest tier into one block.
+     *
+     * @param blocks receives the row of each new block
+     * @return whether any block was sealed
+     */
+    boolean sealTierIfFull(long logBytesMax, Consumer<byte[]> blocks) {
+        int before = items.size();
+        long weightMax = Math.min(TIER_WEIGHT_MAX, logBytesMax / BLOCKS_PER_SEAL);
+        while (weight() > weightMax || out.size() >= BLOCK_WEIGHT_MIN * BLOCKS_PER_SEAL) {
+            Group group = heaviestPart(new Group(0, sorted.size(), weight()), 0);
+            long half = group.weight / 2;
+            // A longer label lets more readers skip the block.
+            for (Group part;
+                    !isOneLabel(group)
+                            && (part = heaviestPart(group, labelOf(group).length())).weight > half; ) {
+                group = part;
+            }
+            blocks.accept(seal(labelOf(group), group.start, group.end));
+            sorted.subList(group.start, group.end).clear();
+            compact();
+        }
+        return items.size() < before;
+    }
+
+    /** A range of the sorted items. */
+    private record Group(int start, int end, long weight) {}
+
+    private String labelOf(Group group) {
+        String first = sorted.get(group.start).label;
+        return first.substring(0, Labels.commonLength(first, sorted.get(group.end - 1).label));
+    }
+
+    private boolean isOneLabel(Group group) {
+        return sorted.get(group.end - 1).label.startsWith(sorted.get(group.start).label);
+    }
+
+    /** Splits a group by its labels' character at this index. */
+    private Group heaviestPart(Group group, int index) {
+        Group heaviest = new Group(0, 0, 0);
+        for (int from = group.start, to = from; from < group.end; from = to) {
+            char next = sorted.get(from).label.charAt(index);
+            long weight = 0;
+            for (; to < group.end && sorted.get(to).label.charAt(index) == next; to++) {
+                weight += sorted.get(to).weight();
+            }
+            heaviest = weight > heaviest.weight ? new Group(from, to, weight) : heaviest;
+        }
+        return heaviest;
+    }
+
+    /**
+     * The rule of semantics version 7: if there are too many records for a log of this limit, moves at least half of them into blocks.
      *
      * @param blocks receives the row of each new block
      */

@@ -11,7 +11,9 @@ import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Instant;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -75,8 +77,10 @@ public final class PastScan {
         if (request.at() == null || !cut.isWithin(limit().moment())) {
             return null;
         }
+        Map<Tier, Boolean> relevant = new EnumMap<>(Tier.class);
         for (UndoBlock block : log.blocks.after(lastQueued)) {
             if (cut.isBefore(block.last)
+                    && relevant.computeIfAbsent(block.tier, this::hasRecordsIn)
                     && labels.test(block.label)
                     && !range.startsAfter(Labels.prefixOf(block.label))) {
                 unread.add(block);
@@ -89,6 +93,11 @@ public final class PastScan {
             }
         }
         return null;
+    }
+
+    private boolean hasRecordsIn(Tier tier) {
+        TierPaths paths = log.retention.pathsOf(tier);
+        return paths == null || paths.hasAfter(cut, labels);
     }
 
     private boolean isBeyondPage(String key) {
@@ -155,16 +164,15 @@ public final class PastScan {
                     top.value(),
                     "the past of /zookeeper and its descendants is not kept");
         }
-        Horizons.Limit limit = limit();
-        PastReach reach = new PastReach(
-                new Zxid(limit.moment().zxid()), cut.earliestMillis(limit.moment()), visible(limit.directory()));
+        PastReach reach = reachOf(log.retention.raise(limit(), tier -> tier != Tier.FLEETING_VALUES, labels));
         if (request.at() == null) {
             return new ServerReply.Past(applied, cut.point(), List.of(), null, reach, null);
         }
-        if (!cut.isWithin(limit.moment())) {
+        read(log.open.records());
+        if (!cut.isWithin(limit().moment())
+                || !isProvenWhole() && !cut.isWithin(limitOfZnodes().moment())) {
             return tooOld(applied, reach);
         }
-        read(log.open.records());
         if (deniedAbove || !range.mayContinue(tree, reader)) {
             return Refused.at(
                     applied,
@@ -173,6 +181,42 @@ public final class PastScan {
                     "permission denied: an ACL in " + top + " has changed during the read");
         }
         return new PastPage(tree, request, reader, cut, range).build(found, end, applied, reach, replyBytesMax);
+    }
+
+    private PastReach reachOf(Horizons.Limit limit) {
+        return new PastReach(
+                new Zxid(limit.moment().zxid()), cut.earliestMillis(limit.moment()), visible(limit.directory()));
+    }
+
+    /** The horizon of the deletes and ACL changes that matter at the cut. A missing value shows in its own entry. */
+    private Horizons.Limit limitOfZnodes() {
+        Lifetime needed = Lifetime.neededAt(cut.point());
+        return log.retention.raise(
+                limit(), tier -> !tier.holdsValues() && tier.lifetime.compareTo(needed) >= 0, labels);
+    }
+
+    /** Whether the read is of one znode that has existed ever since with its first ACL, so that no dropped record can be about it. */
+    private boolean isProvenWhole() {
+        Znode top = tree.get(request.path().value());
+        return top != null
+                && !cut.isBeforeCreationOf(top)
+                && top.aversion() == 0
+                && (range.depth() == 0 || top.creates() == 0);
+    }
+
+    /** The latest restore point before the requested time at which the subtree is whole; null if there is none. */
+    private @Nullable Instant restorePoint() {
+        Long millis = cut.point().timeMillis();
+        Instant latest = null;
+        for (Lifetime period : Lifetime.periodic()) {
+            Moment horizon = log.retention
+                    .raise(limit(), tier -> tier.lifetime.compareTo(period) >= 0, labels)
+                    .moment();
+            if (millis != null && period.pointUpTo(millis) >= cut.earliestMillis(horizon)) {
+                latest = Instant.ofEpochMilli(period.pointUpTo(millis));
+            }
+        }
+        return latest;
     }
 
     /** Returns the deepest part of a directory's path that the client gave or could list, since a label may contain secret names. */
@@ -206,6 +250,8 @@ public final class PastScan {
         String why = reach.limitedBy() == null
                 ? ""
                 : ", because older versions at or below " + reach.limitedBy() + " were dropped or purged";
+        Instant whole = restorePoint();
+        why += whole == null ? "" : "; it is whole at the restore point " + whole;
         return new Refused(
                 applied,
                 ErrorCode.PAST_INCOMPLETE,

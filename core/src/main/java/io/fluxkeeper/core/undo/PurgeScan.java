@@ -47,7 +47,7 @@ public final class PurgeScan {
 
     /** Returns the block's row without the purged records; null if it has none. */
     public byte @Nullable [] withoutPurged(UndoBlock block, byte[] row) {
-        BinaryWriter kept = UndoBlock.begin(block.label, row.length);
+        BinaryWriter kept = UndoBlock.begin(Labels.stored(block.tier, block.label), row.length);
         for (UndoRecords records = UndoBlock.recordsOf(row); records.next(); ) {
             String path = records.path();
             if (!anyPurgeSince(records.replaced().zxid(), label -> Labels.includesPath(label, path))) {

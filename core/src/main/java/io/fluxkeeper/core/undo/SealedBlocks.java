@@ -23,7 +23,8 @@ final class SealedBlocks {
 
     private final UndoLog.Hash hashes;
     private final TreeMap<String, UndoBlock> byKey = new TreeMap<>();
-    private final SubtreeShares shares = new SubtreeShares();
+    private BlockOrder order;
+    private long weight;
 
     /** The blocks whose rows are in memory, in key order. */
     private final Set<UndoBlock> inMemory = new LinkedHashSet<>();
@@ -35,12 +36,19 @@ final class SealedBlocks {
     private long unflushedBytes;
     private long hash;
 
-    SealedBlocks(UndoLog.Hash hashes) {
+    SealedBlocks(UndoLog.Hash hashes, BlockOrder order) {
         this.hashes = hashes;
+        this.order = order;
+    }
+
+    /** Moves the blocks to another index. */
+    void orderBy(BlockOrder next) {
+        byKey.values().forEach(next::add);
+        order = next;
     }
 
     /** Adds a block that the transaction has sealed. */
-    void add(long zxid, byte[] row) {
+    UndoBlock add(long zxid, byte[] row) {
         String first = UndoBlock.keyOf(zxid, 0);
         // A dropped block's key may be used again: the store has not seen it, because the transaction is still running.
         String key = UndoBlock.keyOf(
@@ -53,6 +61,7 @@ final class SealedBlocks {
         inMemory.add(block);
         unflushed.put(key, rowOf(block, row));
         unflushedBytes += row.length;
+        return block;
     }
 
     static StateChange rowOf(UndoBlock block, byte[] row) {
@@ -65,7 +74,8 @@ final class SealedBlocks {
         if (BlockPlaceholder.matches(row)) {
             lost.add(key);
         }
-        shares.add(block);
+        order.add(block);
+        weight += block.weight;
         hash += block.hash;
         return block;
     }
@@ -74,7 +84,8 @@ final class SealedBlocks {
         String key = block.key();
         byKey.remove(key);
         lost.remove(key);
-        shares.remove(block);
+        order.remove(block);
+        weight -= block.weight;
         inMemory.remove(block);
         hash -= block.hash;
         StateChange added = unflushed.remove(key);
@@ -92,10 +103,8 @@ final class SealedBlocks {
         return removed;
     }
 
-    /** Returns the block to drop next if the blocks exceed this weight or are too many; otherwise null. */
-    @Nullable UndoBlock excess(long weightMax) {
-        boolean full = shares.weight() > weightMax || byKey.size() + shares.directories() > ENTRIES_MAX;
-        return full && !byKey.isEmpty() ? shares.victim() : null;
+    int count() {
+        return byKey.size();
     }
 
     @Nullable UndoBlock get(String key) {
@@ -113,7 +122,7 @@ final class SealedBlocks {
     }
 
     long weight() {
-        return shares.weight();
+        return weight;
     }
 
     long hash() {

@@ -13,6 +13,7 @@ public final class UndoBlock {
 
     private final long sealedBy;
     private final int number;
+    final Tier tier;
     final String label;
     final long firstZxid;
     final Moment last;
@@ -38,7 +39,9 @@ public final class UndoBlock {
         number = HexFormat.fromHexDigits(key, 17, key.length());
         if (BlockPlaceholder.matches(row)) {
             BinaryReader summary = BlockPlaceholder.summaryOf(row);
-            label = summary.readString();
+            String stored = summary.readString();
+            tier = tierOf(stored);
+            label = Labels.loaded(tier, stored);
             firstZxid = summary.readLong();
             last = new Moment(summary.readLong(), summary.readLong());
             weight = summary.readLong();
@@ -46,7 +49,9 @@ public final class UndoBlock {
             summary.requireEnd();
             return;
         }
-        label = new BinaryReader(row).readString();
+        String stored = new BinaryReader(row).readString();
+        tier = tierOf(stored);
+        label = Labels.loaded(tier, stored);
         long first = Long.MAX_VALUE;
         Moment newest = null;
         long blobBytes = 0;
@@ -64,9 +69,13 @@ public final class UndoBlock {
         hash = hashes.of(key, row, 0, row.length);
     }
 
+    private static Tier tierOf(String storedLabel) {
+        return storedLabel.isEmpty() ? Tier.UNRANKED : Tier.ofCode(storedLabel.charAt(0));
+    }
+
     byte[] placeholder() {
         return BlockPlaceholder.begin(hash)
-                .writeString(label)
+                .writeString(Labels.stored(tier, label))
                 .writeLong(firstZxid)
                 .writeLong(last.zxid())
                 .writeLong(last.timeMillis())

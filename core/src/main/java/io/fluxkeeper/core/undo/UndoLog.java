@@ -1,12 +1,15 @@
 package io.fluxkeeper.core.undo;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -31,6 +34,9 @@ public final class UndoLog implements TreePlan.Replacements {
     /** {@link #shrink} leaves the log's limit divided by this number. */
     private static final int SHRUNK_DIVISOR = 128;
 
+    /** When the default room shrinks, one step drops at most this many blocks, so that no transaction takes long. */
+    private static final int DROPS_MAX = 256;
+
     private static final String SYSTEM = "/zookeeper";
 
     /** Hashes a byte range of a row. */
@@ -42,13 +48,21 @@ public final class UndoLog implements TreePlan.Replacements {
     final OpenRecords open;
     final SealedBlocks blocks;
     private final BriefVersions brief;
+    final Retention retention;
+
+    /** Decides what to drop at semantics version 7; null from then on. */
+    private @Nullable SubtreeShares subtrees;
+
+    /** The small rows of this semantics version, without the horizons. */
+    private final List<SmallRow> smallRows = new ArrayList<>();
+
     private final Consumer<byte[]> seal = this::addBlock;
 
     /** Null until the first transaction that the log covers. */
     @Nullable Horizons horizons;
 
     private long retentionMillis;
-    private long bytesMax;
+
     private long zxid;
     private long timeMillis;
     private long copiedBytes;
@@ -56,8 +70,11 @@ public final class UndoLog implements TreePlan.Replacements {
     public UndoLog(Hash hashes) {
         this.hashes = hashes;
         open = new OpenRecords(hashes);
-        blocks = new SealedBlocks(hashes);
+        subtrees = new SubtreeShares();
+        blocks = new SealedBlocks(hashes, subtrees);
         brief = new BriefVersions(hashes);
+        retention = new Retention(hashes);
+        smallRows.add(brief);
     }
 
     /** Whether a path is at or below {@code /zookeeper}, where nothing is recorded: users, members and quotas must not come back. */
@@ -66,25 +83,38 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     /** Sets the limits of a log that was loaded from the store. */
-    public void configure(long retention, long weightMax) {
-        retentionMillis = retention;
-        bytesMax = weightMax;
+    public void configure(int semanticsVersion, long keptMillis, long weightMax) {
+        retentionMillis = keptMillis;
+        retention.room.limit = weightMax;
+        if (semanticsVersion >= SemanticsVersion.RESTORE_POINTS) {
+            useTiers();
+        }
+    }
+
+    private void useTiers() {
+        if (subtrees != null) {
+            subtrees = null;
+            blocks.orderBy(retention.shares);
+            smallRows.addAll(retention.rows());
+        }
     }
 
     /** Applies the limits that the current transaction has set. */
-    public void reconfigure(long retention, long weightMax) {
+    public void reconfigure(int semanticsVersion, long keptMillis, long weightMax) {
         boolean wasEnabled = isEnabled();
-        boolean otherRetention = retention != retentionMillis;
-        configure(retention, weightMax);
+        boolean otherRetention = keptMillis != retentionMillis;
+        int rowsBefore = smallRows.size();
+        configure(semanticsVersion, keptMillis, weightMax);
+        smallRows.subList(rowsBefore, smallRows.size()).forEach(SmallRow::changed);
         Horizons dropped = horizons;
         if (dropped != null && otherRetention) {
-            expire(dropped, retention == 0 ? Long.MAX_VALUE : timeMillis - retention);
-            dropped.expiredUpTo(timeMillis - retention);
+            expire(dropped, keptMillis == 0 ? Long.MAX_VALUE : timeMillis - keptMillis);
+            dropped.expiredUpTo(timeMillis - keptMillis);
             if (!wasEnabled) {
                 dropped.raiseAll(now()); // nothing was recorded while the log was off
             }
         }
-        fitInto(bytesMax);
+        fitIntoRoom();
     }
 
     public boolean isEnabled() {
@@ -97,7 +127,7 @@ public final class UndoLog implements TreePlan.Replacements {
      * @param before the previous transaction
      * @param beforeMillis the previous transaction's timestamp
      */
-    public void begin(Zxid transaction, long millis, Zxid before, long beforeMillis) {
+    public void begin(Zxid transaction, long millis, Zxid before, long beforeMillis, ZnodeTree tree) {
         zxid = transaction.value();
         timeMillis = millis;
         copiedBytes = 0;
@@ -105,14 +135,21 @@ public final class UndoLog implements TreePlan.Replacements {
         if (dropped == null && isEnabled()) {
             dropped = new Horizons(hashes, before.value(), now(), millis - retentionMillis);
             horizons = dropped;
-            brief.changed(); // its row counts towards the digest from now on
+            smallRows.forEach(SmallRow::changed); // they count towards the digest from now on
         } else if (dropped == null) {
             return;
         } else if (millis < beforeMillis) {
             dropped.clockWentBack(now());
         }
-        if (brief.advance(millis) && isEnabled()) {
+        boolean newMinute = brief.advance(millis) && isEnabled();
+        if (newMinute) {
             expire(dropped, Math.min(millis - retentionMillis, dropped.expiredMillis() + EXPIRY_STEP_MILLIS));
+        }
+        if (subtrees == null) {
+            if (newMinute) {
+                retention.room.startMinute(dropped.expiredMillis(), retentionMillis);
+            }
+            retention.room.measure(tree);
         }
     }
 
@@ -121,12 +158,16 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private void expire(Horizons dropped, long upToMillis) {
-        blocks.removeIf(block -> block.last.timeMillis() <= upToMillis).forEach(block -> dropped.raiseAll(block.last));
+        blocks.removeIf(block -> block.last.timeMillis() <= upToMillis).stream()
+                .map(block -> block.last)
+                .reduce(Moment::later)
+                .ifPresent(dropped::raiseAll);
         Moment newest = open.removeIf(record -> record.replaced().timeMillis() <= upToMillis);
         if (newest != null) {
             dropped.raiseAll(newest);
         }
         dropped.expiredUpTo(upToMillis);
+        retention.forget((label, last) -> last.zxid() <= dropped.all().zxid());
     }
 
     /** Records a znode, unless it is ephemeral or only its children change. A created znode needs no record: its czxid tells. */
@@ -136,9 +177,15 @@ public final class UndoLog implements TreePlan.Replacements {
         if (dropped == null || !isEnabled() || before.isEphemeral() || isSystem(path)) {
             return;
         }
-        if (after != null
-                && before.hasCreationAndAclOf(after)
-                && (before.hasMzxidOf(after) || !brief.admit(path, before, timeMillis))) {
+        boolean overwritten = after != null && before.hasCreationAndAclOf(after);
+        if (after != null && overwritten && before.hasMzxidOf(after)) {
+            return;
+        }
+        Tier tier = subtrees == null
+                ? Retention.tierOf(
+                        before, after, timeMillis, dropped.steadyFrom().zxid())
+                : Tier.UNRANKED;
+        if (overwritten && !admit(path, before, tier)) {
             return;
         }
         copiedBytes += before.heldBytes();
@@ -148,21 +195,61 @@ public final class UndoLog implements TreePlan.Replacements {
             dropped.raise(Labels.of(path), now(), false);
             return;
         }
-        open.add(now(), path, before);
-        fitInto(bytesMax);
+        open.add(now(), path, before, tier, !before.isSameZnodeAs(after));
+        fitIntoRoom();
+    }
+
+    private boolean admit(String path, Znode overwritten, Tier tier) {
+        return tier == Tier.UNRANKED
+                ? brief.admit(path, overwritten, timeMillis)
+                : retention.room.admit(
+                        tier, (long) UndoRecords.OVERHEAD_BYTES + path.length() + overwritten.dataLength());
     }
 
     private void addBlock(byte[] row) {
-        blocks.add(zxid, row);
+        TierPaths paths = retention.pathsOf(blocks.add(zxid, row).tier);
+        if (paths != null) {
+            paths.sealed(UndoBlock.recordsOf(row));
+        }
     }
 
-    private void fitInto(long weightMax) {
+    private void fitIntoRoom() {
+        fitInto(retention.room.bytesMax(), retention.room.limit > 0);
+    }
+
+    /** @param binding whether the weight is a limit that wins over the promised restore points */
+    private void fitInto(long weightMax, boolean binding) {
         if (horizons == null) {
             return;
         }
-        open.sealIfFull(weightMax, seal);
-        for (UndoBlock victim; (victim = blocks.excess(weightMax - open.weight())) != null; ) {
-            drop(victim);
+        if (subtrees != null) {
+            open.sealIfFull(weightMax, seal);
+            for (UndoBlock victim; (victim = subtrees.excess(blocks, weightMax - open.weight())) != null; ) {
+                drop(victim);
+            }
+            return;
+        }
+        if (!open.sealTierIfFull(weightMax, seal) && !binding) {
+            return;
+        }
+        // Expiry's clock does not jump ahead, so a wrong one does not end a promise.
+        long nowMillis = Math.min(timeMillis, horizons.expiredMillis() + retentionMillis);
+        for (int drops = 0; binding || drops < DROPS_MAX; drops++) {
+            UndoBlock victim = retention.excess(blocks, weightMax - open.weight(), binding, nowMillis);
+            if (victim == null) {
+                return;
+            }
+            evict(victim);
+        }
+    }
+
+    private void evict(UndoBlock oldest) {
+        TierPaths paths = retention.pathsOf(oldest.tier);
+        if (paths == null) {
+            drop(oldest);
+        } else {
+            blocks.remove(oldest);
+            paths.dropped(oldest.last);
         }
     }
 
@@ -173,12 +260,16 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** Whether {@link #shrink} would free anything. */
     public boolean canShrink() {
-        return weight() > bytesMax / SHRUNK_DIVISOR;
+        return weight() > shrunkBytes();
     }
 
-    /** Drops the past of the subtrees that take the most room, which releases their blobs. */
+    private long shrunkBytes() {
+        return (retention.room.limit > 0 ? retention.room.limit : Room.BASE_BYTES) / SHRUNK_DIVISOR;
+    }
+
+    /** Drops most of the past, which releases its blobs. */
     public void shrink() {
-        fitInto(bytesMax / SHRUNK_DIVISOR);
+        fitInto(shrunkBytes(), true);
     }
 
     /** The length of all paths whose past has been cut, which one row holds until that past would have expired. */
@@ -198,6 +289,7 @@ public final class UndoLog implements TreePlan.Replacements {
         for (String label : Labels.ofSubtree(top.value())) {
             open.removeIf(record -> Labels.includesPath(label, record.path()));
             blocks.removeIf(block -> Labels.includes(label, block.label));
+            retention.forget((other, last) -> Labels.includes(label, other));
             dropped.raise(label, now(), true);
         }
     }
@@ -246,7 +338,14 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** The log's share of the state's digest. */
     public long digest() {
-        return horizons == null ? 0 : horizons.hash() + brief.hash() + open.hash() + blocks.hash();
+        if (horizons == null) {
+            return 0;
+        }
+        long sum = horizons.hash() + open.hash() + blocks.hash();
+        for (int i = 0; i < smallRows.size(); i++) {
+            sum += smallRows.get(i).hash();
+        }
+        return sum;
     }
 
     /** The size of the blocks that {@link #flushRows} would report. */
@@ -258,7 +357,9 @@ public final class UndoLog implements TreePlan.Replacements {
     public void flushRows(Consumer<StateChange> rows) {
         if (horizons != null) {
             horizons.flush(rows);
-            brief.flush(rows);
+            for (int i = 0; i < smallRows.size(); i++) {
+                smallRows.get(i).flush(rows);
+            }
             open.flush(rows);
             blocks.flush(rows);
         }
@@ -273,7 +374,9 @@ public final class UndoLog implements TreePlan.Replacements {
         if (horizons == null) {
             return;
         }
-        List.of(horizons.row(), brief.row(), open.row()).forEach(rows);
+        rows.accept(horizons.row());
+        smallRows.forEach(row -> rows.accept(row.row()));
+        rows.accept(open.row());
         for (UndoBlock block : blocks.after("")) {
             byte[] bytes = block.bytes;
             if (bytes == null) {
@@ -299,7 +402,20 @@ public final class UndoLog implements TreePlan.Replacements {
             case Horizons.KEY -> horizons = new Horizons(hashes, new BinaryReader(row));
             case BriefVersions.KEY -> brief.restore(new BinaryReader(row));
             case OpenRecords.KEY -> open.restore(row);
-            default -> blocks.restore(key, row);
+            case Room.KEY -> {
+                useTiers(); // the loader needs the digest before it applies the settings
+                retention.room.restore(new BinaryReader(row));
+            }
+            default -> {
+                TierPaths paths = key.startsWith(TierPaths.KEY_PREFIX)
+                        ? retention.pathsOf(Tier.ofCode(key.charAt(key.length() - 1)))
+                        : null;
+                if (paths == null) {
+                    blocks.restore(key, row);
+                } else {
+                    paths.restore(new BinaryReader(row));
+                }
+            }
         }
     }
 
@@ -310,7 +426,7 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** Visits the blob references in a stored row. */
     public static void forEachBlobRef(String key, byte[] row, Consumer<BlobRef> refs) {
-        if (key.equals(Horizons.KEY) || key.equals(BriefVersions.KEY)) {
+        if (!key.equals(OpenRecords.KEY) && !key.startsWith(UndoBlock.KEY_PREFIX)) {
             return;
         }
         UndoRecords records =

@@ -8,11 +8,21 @@ import org.jspecify.annotations.Nullable;
 
 /** A cursor over encoded undo records. A record is a znode, its path, and the transaction that replaced or deleted it. */
 final class UndoRecords {
+    /** An upper bound on a record's size without its path, ACL and data. */
+    static final int OVERHEAD_BYTES = 136;
+
+    /** Set in a record's tag if the transaction deleted the znode. */
+    private static final int DELETED = 1 << 8;
+
     private final byte[] bytes;
     private final BinaryReader in;
     private int from;
     private int znodeAt;
     private int blobBytes;
+
+    /** The code of the tier, and {@link #DELETED}; 0 in a record of semantics version 7. */
+    private int tag;
+
     private Moment replaced = new Moment(0, 0);
     private int pathAt;
 
@@ -24,9 +34,13 @@ final class UndoRecords {
         this.in = new BinaryReader(bytes, from, to - from);
     }
 
-    static void write(BinaryWriter out, Moment replaced, String path, Znode znode) {
+    static void write(BinaryWriter out, Moment replaced, String path, Znode znode, Tier tier, boolean deleted) {
         int start = out.size();
-        replaced.writeTo(out.writeInt(0)).writeInt(blobBytesOf(znode)).writeString(path);
+        replaced.writeTo(out.writeInt(0));
+        if (tier != Tier.UNRANKED) {
+            out.writeInt(-(tier.code | (deleted ? DELETED : 0)));
+        }
+        out.writeInt(blobBytesOf(znode)).writeString(path);
         znode.writeTo(out);
         out.setInt(start, out.size() - start - Integer.BYTES);
     }
@@ -47,7 +61,9 @@ final class UndoRecords {
         from = in.position();
         int end = in.readCount(1) + in.position();
         replaced = Moment.read(in);
-        blobBytes = in.readInt();
+        int first = in.readInt();
+        tag = first < 0 ? -first : 0;
+        blobBytes = first < 0 ? in.readInt() : first;
         pathAt = in.position();
         path = null;
         in.skip(in.readCount(1));
@@ -58,6 +74,15 @@ final class UndoRecords {
 
     Moment replaced() {
         return replaced;
+    }
+
+    Tier tier() {
+        return Tier.ofCode((char) (tag & ~DELETED));
+    }
+
+    /** Whether the transaction deleted the znode. A record of {@link Tier#UNRANKED} does not tell, and returns false. */
+    boolean isDelete() {
+        return (tag & DELETED) != 0;
     }
 
     String path() {

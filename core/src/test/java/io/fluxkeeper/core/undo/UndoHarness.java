@@ -34,10 +34,15 @@ final class UndoHarness {
 
     final StateHarness store;
 
+    /** A log of semantics version 7. */
     UndoHarness(long bytesMax) {
+        this(SemanticsVersion.UNDO, bytesMax);
+    }
+
+    UndoHarness(int semanticsVersion, long bytesMax) {
         store = new StateHarness(new StateMachine(EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of(
                 SemanticsVersion.SETTING,
-                (long) SemanticsVersion.UNDO,
+                (long) semanticsVersion,
                 SettingDefinition.ENFORCE_ACLS,
                 1L,
                 SettingDefinition.UNDO_BYTES_MAX,

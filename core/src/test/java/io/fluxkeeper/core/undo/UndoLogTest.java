@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the undo log keeps, drops and erases. */
+/** What the undo log of semantics version 7 keeps, drops and erases. */
 @Tag("slow")
 class UndoLogTest {
     private static final long BYTES_MAX = 256 << 10;
