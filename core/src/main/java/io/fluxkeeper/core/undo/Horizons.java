@@ -2,8 +2,12 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,11 @@ final class Horizons extends SmallRow {
     }
 
     private final TreeMap<String, Horizon> byLabel = new TreeMap<>();
+
+    /** The common prefixes of neighbouring labels, longest first. One transaction of version 7 can merge hundreds of times. */
+    private final TreeSet<String> shared =
+            new TreeSet<>(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
+
     private Moment all;
 
     /** The first transaction from which timestamps have never gone back. */
@@ -50,6 +59,7 @@ final class Horizons extends SmallRow {
         while (in.remaining() > 0) {
             byLabel.put(in.readString(), new Horizon(Moment.read(in), in.readBoolean()));
         }
+        byLabel.keySet().forEach(this::addShared);
     }
 
     @Override
@@ -84,26 +94,32 @@ final class Horizons extends SmallRow {
 
     void raiseAll(Moment moment) {
         all = Moment.later(all, moment);
-        byLabel.values().removeIf(horizon -> horizon.moment.zxid() <= all.zxid());
+        if (byLabel.values().removeIf(horizon -> horizon.moment.zxid() <= all.zxid())) {
+            shared.clear();
+            byLabel.keySet().forEach(this::addShared);
+        }
         changed();
     }
 
     void raise(String label, Moment moment, boolean purged) {
         byLabel.merge(label, new Horizon(moment, purged), Horizon::merge);
+        addShared(label);
         if (byLabel.size() > LABELS_MAX) {
             mergeMostSimilar();
         }
         changed();
     }
 
-    private void mergeMostSimilar() {
-        String prefix = "";
-        String previous = "";
-        for (String label : byLabel.keySet()) {
-            int common = Labels.commonLength(previous, label);
-            prefix = common > prefix.length() ? label.substring(0, common) : prefix;
-            previous = label;
+    private void addShared(String label) {
+        for (String neighbour : Arrays.asList(byLabel.lowerKey(label), byLabel.higherKey(label))) {
+            if (neighbour != null) {
+                shared.add(label.substring(0, Labels.commonLength(label, neighbour)));
+            }
         }
+    }
+
+    private void mergeMostSimilar() {
+        String prefix = Objects.requireNonNull(shared.pollFirst());
         Map<String, Horizon> similar = byLabel.subMap(prefix, prefix + Character.MAX_VALUE);
         Horizon merged = similar.values().stream().reduce(Horizon::merge).orElseThrow();
         similar.clear();

@@ -206,9 +206,11 @@ final class OpenRecords {
             Group group = heaviestPart(new Group(0, sorted.size(), weight()), 0);
             long half = group.weight / 2;
             // A longer label lets more readers skip the block.
-            for (Group part;
-                    !isOneLabel(group)
-                            && (part = heaviestPart(group, labelOf(group).length())).weight > half; ) {
+            while (!isOneLabel(group)) {
+                Group part = heaviestPart(group, labelOf(group).length());
+                if (part.weight <= half) {
+                    break;
+                }
                 group = part;
             }
             blocks.accept(seal(labelOf(group), group.start, group.end));

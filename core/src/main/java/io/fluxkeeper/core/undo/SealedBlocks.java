@@ -49,13 +49,9 @@ final class SealedBlocks {
 
     /** Adds a block that the transaction has sealed. */
     UndoBlock add(long zxid, byte[] row) {
-        String first = UndoBlock.keyOf(zxid, 0);
+        UndoBlock newest = byKey.isEmpty() ? null : byKey.lastEntry().getValue();
         // A dropped block's key may be used again: the store has not seen it, because the transaction is still running.
-        String key = UndoBlock.keyOf(
-                zxid,
-                byKey.tailMap(first).isEmpty()
-                        ? 0
-                        : byKey.lastEntry().getValue().number() + 1);
+        String key = UndoBlock.keyOf(zxid, newest == null || newest.sealedBy() < zxid ? 0 : newest.number() + 1);
         UndoBlock block = restore(key, row);
         block.bytes = row;
         inMemory.add(block);

@@ -1,7 +1,8 @@
 package io.fluxkeeper.core.undo;
 
 import java.util.Comparator;
-import java.util.TreeMap;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class SubtreeShares implements BlockOrder {
                 : Long.compare(second.weight, first.weight);
 
         final String name;
-        final TreeMap<String, Directory> children = new TreeMap<>();
+        final Map<String, Directory> children = new HashMap<>();
         final TreeSet<Directory> byWeight = new TreeSet<>(HEAVIEST_FIRST);
 
         /** The blocks that belong to no single child, oldest first. */

@@ -20,6 +20,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,23 @@ class UndoLogTest {
         assertThat(peer.past("/", PointInTime.of(reach.zxid()))).containsExactly("/=", "/busy=");
         assertThat(peer.past("/", PointInTime.of(new Zxid(reach.zxid().value() - 1))))
                 .isEqualTo(INCOMPLETE);
+    }
+
+    /** Peers of 0.5.0 apply the same transactions. The expected digest is what that release computes. */
+    @Test
+    void dropsAndMergesExactlyAsTheRelease() {
+        SplittableRandom random = new SplittableRandom(7);
+        peer.set(SettingDefinition.UNDO_MILLIS, 3 * MINUTE);
+        long digests = 0;
+        for (int i = 0; i < 12_000; i++) {
+            String path = "/" + random.nextInt(30) + "/" + random.nextInt(400);
+            peer.put(path, "x".repeat(random.nextBoolean() ? 300 : 10));
+            peer.delete(path);
+            peer.store.timeMillis += i % 3_000 < 2_990 ? 20 : 17_000;
+            digests = 31 * digests + peer.log().digest();
+        }
+
+        assertThat(digests).isEqualTo(-4170089322753829455L);
     }
 
     @Test
