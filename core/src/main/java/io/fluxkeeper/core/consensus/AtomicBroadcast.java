@@ -106,6 +106,12 @@ public interface AtomicBroadcast {
      */
     default void entryLost(Zxid zxid) {}
 
+    /** Stops keeping the checkpointed entries up to this zxid for lagging peers, so that their blobs can be deleted. */
+    default void releaseEntries(Zxid upTo) {}
+
+    /** Writes with the current batch whatever the journal lacks before it can trim the delivered entries. */
+    default void prepareTrim() {}
+
     /**
      * The last entry dropped from the in-memory log. No payload up to this zxid will be read from the journal again.
      */

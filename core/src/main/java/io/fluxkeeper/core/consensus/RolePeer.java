@@ -307,6 +307,16 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
+    public final void releaseEntries(Zxid upTo) {
+        log.retention().release(upTo);
+    }
+
+    @Override
+    public final void prepareTrim() {
+        log.prepareTrim();
+    }
+
+    @Override
     public final Zxid lastTrimmed() {
         return log.retention().history().base();
     }

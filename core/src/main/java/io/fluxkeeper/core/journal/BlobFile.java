@@ -43,6 +43,9 @@ public final class BlobFile {
 
     private volatile boolean hasDamagedBatch;
 
+    /** Whether the file may hold purged data. */
+    volatile boolean predatesPurge;
+
     BlobFile(FileSystemPort files, String name) {
         this.files = files;
         this.name = name;
@@ -111,6 +114,18 @@ public final class BlobFile {
      */
     public BitSet mayContain(List<BlobRef> sorted) {
         return queryExtents(known -> known.among(sorted));
+    }
+
+    /**
+     * Whether compaction must replace the file because of a purge. A file that holds nothing but live blobs is cleared instead.
+     *
+     * @param liveBytes the total length of its live blobs
+     */
+    public boolean checkForPurgedData(long liveBytes) {
+        if (predatesPurge && queryExtents(known -> known.fill(liveBytes, bytes))) {
+            predatesPurge = false;
+        }
+        return predatesPurge;
     }
 
     <T> T queryExtents(Function<Extents, T> query) {

@@ -147,6 +147,10 @@ public final class BlobFiles implements Closeable {
         return files.freeBytes();
     }
 
+    public PurgedFiles purged() {
+        return new PurgedFiles(files, this);
+    }
+
     public BlobWriter writer() {
         return new BlobWriter(files, this);
     }

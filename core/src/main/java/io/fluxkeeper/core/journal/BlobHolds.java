@@ -46,8 +46,16 @@ public final class BlobHolds {
     public synchronized Predicate<BlobFile> neededByCurrentReaders() {
         long present = last;
         long base = historyBase.value();
-        return file -> file.wasSegment && file.queryExtents(Extents::highest) > base
-                || file.queryExtents(Extents::lowest) <= heldBy(present);
+        return file -> hasEntriesAfter(file, base) || file.queryExtents(Extents::lowest) <= heldBy(present);
+    }
+
+    /** Whether the in-memory log may refer to a payload in the file. */
+    synchronized boolean isNeededByLog(BlobFile file) {
+        return hasEntriesAfter(file, historyBase.value());
+    }
+
+    private static boolean hasEntriesAfter(BlobFile file, long zxid) {
+        return file.wasSegment && file.queryExtents(Extents::highest) > zxid;
     }
 
     private synchronized long heldBy(long lastNumber) {

@@ -49,6 +49,17 @@ final class Extents {
         return count == 0;
     }
 
+    /** Whether the extents have this total length, and fill a file of this size when each has a {@link BlobHeader}. */
+    boolean fill(long lengths, long fileBytes) {
+        long total = 0;
+        long stored = 0;
+        for (int i = 0; i < count; i++) {
+            total += length(i);
+            stored += BlobHeader.BYTES + BatchHeader.padded(length(i));
+        }
+        return total == lengths && stored == fileBytes;
+    }
+
     long lowest() {
         return count == 0 ? Long.MAX_VALUE : zxid(0);
     }

@@ -237,7 +237,7 @@ public final class FileJournal implements Journal {
         preallocation.written(bytesMax, batch.records().size());
         format = Math.max(format, batch.format());
         state = state.withCommitted(Zxid.max(state.committed(), batch.committed()));
-        if (output.fits(bytesMax)) {
+        if (output.fits(bytesMax) && !batch.startsSegment()) {
             add(null, batch.records());
         } else {
             forceBatches();

@@ -12,8 +12,10 @@ import java.util.List;
  * @param format the semantics version that a reader must support
  * @param committed the commit position when the batch was created; a restart applies no entries beyond it
  * @param records the records, in order
+ * @param startsSegment whether the batch must begin a new segment, so that all earlier batches can be trimmed
  */
-public record JournalBatch(long number, int format, Zxid committed, List<DurableRecord> records) {
+public record JournalBatch(
+        long number, int format, Zxid committed, List<DurableRecord> records, boolean startsSegment) {
     public JournalBatch {
         records = List.copyOf(records);
     }
@@ -26,7 +28,13 @@ public record JournalBatch(long number, int format, Zxid committed, List<Durable
         List<DurableRecord> ofJournal = records.stream()
                 .filter(record -> !(record instanceof DurableRecord.MembershipUpdate))
                 .toList();
-        return ofJournal.size() == records.size() ? this : new JournalBatch(number, format, committed, ofJournal);
+        return ofJournal.size() == records.size()
+                ? this
+                : new JournalBatch(number, format, committed, ofJournal, startsSegment);
+    }
+
+    public JournalBatch(long number, int format, Zxid committed, List<DurableRecord> records) {
+        this(number, format, committed, records, false);
     }
 
     /** Creates a batch in the oldest format, which every release can read. */

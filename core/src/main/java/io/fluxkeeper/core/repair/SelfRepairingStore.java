@@ -30,6 +30,9 @@ public final class SelfRepairingStore implements StateStore {
         /** @param checkpoint the new file's checkpoint; null if the store was closed before the file was complete */
         void onRewriteEnded(@Nullable StateMeta checkpoint);
 
+        /** Called if the file that a rewrite has replaced was damaged. */
+        default void onRepaired() {}
+
         /** Receives a message for the operator. */
         void warn(String message);
     }
@@ -103,13 +106,25 @@ public final class SelfRepairingStore implements StateStore {
         if (damage == null) {
             return;
         }
-        if (store.hasRoomForCopy()) {
+        if (store.hasRoomForCopy(0)) {
             begin();
         } else if (!warnedOfDiskSpace) {
             warnedOfDiskSpace = true;
             listener.warn("The disk has no room for a new state file. Free up as much space as " + fileName()
                     + " takes, and keep this peer running until then");
         }
+    }
+
+    /**
+     * Starts to replace an intact file, whose free space holds deleted rows. Returns false if that must wait for a repair, for a
+     * reader or for disk space.
+     */
+    boolean tryRewrite(long spareBytes) throws IOException {
+        if (rewrite != null || damage != null || store.hasReaders() || !store.hasRoomForCopy(spareBytes)) {
+            return false;
+        }
+        begin();
+        return true;
     }
 
     private void begin() throws IOException {
@@ -128,6 +143,7 @@ public final class SelfRepairingStore implements StateStore {
         List<String> now = running.missingBlocks();
         if (!now.equals(missingBlocks)) {
             if (missingBlocks.isEmpty()) {
+                reportDamage("a block cannot be read");
                 listener.warn(
                         "The damage to " + fileName()
                                 + " includes part of the change log or the undo log. Unless another"
@@ -142,9 +158,12 @@ public final class SelfRepairingStore implements StateStore {
         complete.finish(staged);
         store = files.open(fileName());
         rewrite = null;
-        damage = null;
-        warnedOfDiskSpace = false;
-        listener.warn("Replaced the damaged state file " + fileName() + " at zxid " + staged.applied());
+        if (damage != null) {
+            damage = null;
+            warnedOfDiskSpace = false;
+            listener.warn("Replaced the damaged state file " + fileName() + " at zxid " + staged.applied());
+            listener.onRepaired();
+        }
         listener.onRewriteEnded(staged);
     }
 
@@ -202,7 +221,7 @@ public final class SelfRepairingStore implements StateStore {
     @Override
     public boolean reclaimStep(boolean force) throws IOException {
         try {
-            return damage == null && store.reclaimStep(force);
+            return rewrite == null && damage == null && store.reclaimStep(force);
         } catch (DamagedStateException found) {
             if (store.pollDamage()) { // found by the scan for blobs, and not by a commit
                 reportDamage(String.valueOf(found.getMessage()));
@@ -270,7 +289,7 @@ public final class SelfRepairingStore implements StateStore {
 
     @Override
     public boolean needsCompaction() {
-        return damage == null && store.needsCompaction();
+        return rewrite == null && damage == null && store.needsCompaction();
     }
 
     @Override
@@ -310,8 +329,8 @@ public final class SelfRepairingStore implements StateStore {
         @Override
         public Iterator<StateChunk> chunks(int chunkBytes) {
             return Stream.<StateChunk>generate(() -> {
-                        throw new UncheckedIOException(
-                                new IOException("this peer is replacing its damaged state file; try again later"));
+                        throw new UncheckedIOException(new IOException(
+                                "this peer is replacing its state file after damage or a purge; try again later"));
                     })
                     .iterator();
         }

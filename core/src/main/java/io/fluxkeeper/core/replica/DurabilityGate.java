@@ -46,6 +46,7 @@ public final class DurabilityGate {
     private long persisted;
     private long filled;
     private boolean logLanePaused;
+    private boolean startsSegment;
 
     /** @param lastBatch the number of the last batch in the journal */
     DurabilityGate(long lastBatch) {
@@ -55,6 +56,12 @@ public final class DurabilityGate {
 
     long openBatch() {
         return lastClosed + 1;
+    }
+
+    /** Makes the open batch begin a new journal segment, even if it stays empty. Returns its number. */
+    long startSegment() {
+        startsSegment = true;
+        return openBatch();
     }
 
     void persist(DurableRecord record) {
@@ -165,9 +172,11 @@ public final class DurabilityGate {
      * @param format the journal format of the batch
      */
     void flush(Zxid committed, int format, List<ReplicaEffect> effects) {
-        if (!open.isEmpty()) {
+        if (!open.isEmpty() || startsSegment) {
             lastClosed++;
-            effects.add(new ReplicaEffect.Persist(new JournalBatch(lastClosed, format, committed, open)));
+            effects.add(
+                    new ReplicaEffect.Persist(new JournalBatch(lastClosed, format, committed, open, startsSegment)));
+            startsSegment = false;
             open = new ArrayList<>();
         }
         links.forEach((peer, queues) -> queues.lanes.forEach((lane, queue) -> {

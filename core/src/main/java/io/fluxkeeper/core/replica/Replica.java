@@ -96,6 +96,7 @@ public final class Replica {
     private final MembershipProcessor members;
     private final Checkpointer checkpointer;
     private final RewriteProcessor rewrites;
+    private final ErasureProcessor erasure;
     private final Applier applier;
     private final StallEvictor evictor;
     private final ClientRedirector redirector;
@@ -199,6 +200,7 @@ public final class Replica {
         evictor = new StallEvictor(context, attachments, watches);
         SpaceReclaimer reclaimer = new SpaceReclaimer(context, sequencer);
         rewrites = new RewriteProcessor(context, checkpointer, reclaimer, gate::hasLinks, () -> effects);
+        erasure = new ErasureProcessor(context, checkpointer, gate, () -> effects);
         processors = List.of(
                 values,
                 repair,
@@ -219,6 +221,7 @@ public final class Replica {
                 reclaimer,
                 new UndoPurger(context, reclaimer, changeLogReads),
                 rewrites,
+                erasure,
                 evictor,
                 redirector);
     }
@@ -282,6 +285,11 @@ public final class Replica {
     /** The number of sessions that have expired since this peer started. */
     public long sessionsExpired() {
         return sessions.expired();
+    }
+
+    /** Whether this peer's files may still hold purged data. */
+    public boolean isErasurePending() {
+        return erasure.isPending();
     }
 
     /** The number of paths that exceed their soft quota. */
@@ -729,6 +737,11 @@ public final class Replica {
             } else {
                 rewrites.onProgress(progress);
             }
+        }
+
+        @Override
+        public void onErasureStep(ReplicaInput.ErasureStep input) {
+            erasure.onStep(input.status());
         }
 
         @Override

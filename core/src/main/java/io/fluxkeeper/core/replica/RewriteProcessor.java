@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Supplies the state in memory to a store that is replacing its damaged file. */
+/** Supplies the state in memory to a store that is replacing its file, after damage or a purge. */
 final class RewriteProcessor implements ReplicaProcessor {
     /** How long a leader waits for another peer's copy of a block before it gives the block up. */
     private static final int FETCH_WAIT_MILLIS = 10_000;

@@ -375,8 +375,8 @@ final class MvStateStore implements StateStore {
     }
 
     @Override
-    public boolean hasRoomForCopy() throws IOException {
-        return files.freeBytes() > (isDeleted() ? 2 : 1) * file.size();
+    public boolean hasRoomForCopy(long spareBytes) throws IOException {
+        return files.freeBytes() - spareBytes > (isDeleted() ? 2 : 1) * file.size();
     }
 
     @Override

@@ -99,9 +99,14 @@ public interface StateStore extends AutoCloseable {
         return false;
     }
 
-    /** Whether the disk has room for a second copy of the state file. */
-    default boolean hasRoomForCopy() throws IOException {
+    /** Whether the disk has room for a second copy of the state file, and this many bytes more. */
+    default boolean hasRoomForCopy(long spareBytes) throws IOException {
         return true;
+    }
+
+    /** Whether a snapshot transfer or a backup is reading this store. */
+    default boolean hasReaders() {
+        return false;
     }
 
     /** The name of the state file in the data directory. */

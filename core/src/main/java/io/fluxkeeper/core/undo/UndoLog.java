@@ -48,6 +48,7 @@ public final class UndoLog implements TreePlan.Replacements {
     final OpenRecords open;
     final SealedBlocks blocks;
     private final BriefVersions brief;
+    private final LastPurge lastPurge;
     final Retention retention;
 
     /** Decides what to drop at semantics version 7; null from then on. */
@@ -73,6 +74,7 @@ public final class UndoLog implements TreePlan.Replacements {
         subtrees = new SubtreeShares();
         blocks = new SealedBlocks(hashes, subtrees);
         brief = new BriefVersions(hashes);
+        lastPurge = new LastPurge(hashes);
         retention = new Retention(hashes);
         smallRows.add(brief);
     }
@@ -107,6 +109,11 @@ public final class UndoLog implements TreePlan.Replacements {
         configure(semanticsVersion, keptMillis, weightMax);
         smallRows.subList(rowsBefore, smallRows.size()).forEach(SmallRow::changed);
         Horizons dropped = horizons;
+        if (dropped != null
+                && smallRows.size() > rowsBefore
+                && !dropped.purges().isEmpty()) {
+            notePurge(); // the purges of semantics version 7 have left their data in the files
+        }
         if (dropped != null && otherRetention) {
             expire(dropped, keptMillis == 0 ? Long.MAX_VALUE : timeMillis - keptMillis);
             dropped.expiredUpTo(timeMillis - keptMillis);
@@ -282,6 +289,7 @@ public final class UndoLog implements TreePlan.Replacements {
      * finds the others.
      */
     public void purge(ZnodePath top) {
+        notePurge();
         Horizons dropped = horizons;
         if (dropped == null) {
             return;
@@ -304,11 +312,23 @@ public final class UndoLog implements TreePlan.Replacements {
         if (block != null && kept == null) {
             drop(block);
         } else if (block != null && kept != null) {
+            notePurge();
             blocks.remove(block);
             if (UndoBlock.recordsOf(kept).next()) {
                 addBlock(kept);
             }
         }
+    }
+
+    private void notePurge() {
+        if (subtrees == null) {
+            lastPurge.set(zxid);
+        }
+    }
+
+    /** The last transaction that removed purged data from the state, which older files may still hold; zero if there is none. */
+    public Zxid lastPurge() {
+        return lastPurge.zxid();
     }
 
     /** Whether the block with this key is part of the log. */
@@ -338,10 +358,11 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** The log's share of the state's digest. */
     public long digest() {
+        long sum = lastPurge.exists() ? lastPurge.hash() : 0;
         if (horizons == null) {
-            return 0;
+            return sum;
         }
-        long sum = horizons.hash() + open.hash() + blocks.hash();
+        sum += horizons.hash() + open.hash() + blocks.hash();
         for (int i = 0; i < smallRows.size(); i++) {
             sum += smallRows.get(i).hash();
         }
@@ -355,6 +376,7 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** Reports the rows that have changed since the last call. */
     public void flushRows(Consumer<StateChange> rows) {
+        lastPurge.flush(rows);
         if (horizons != null) {
             horizons.flush(rows);
             for (int i = 0; i < smallRows.size(); i++) {
@@ -371,6 +393,9 @@ public final class UndoLog implements TreePlan.Replacements {
      * @param stored receives the key and hash of each row that is not in memory
      */
     public void reportRows(Consumer<StateChange> rows, ObjLongConsumer<String> stored) {
+        if (lastPurge.exists()) {
+            rows.accept(lastPurge.row());
+        }
         if (horizons == null) {
             return;
         }
@@ -401,6 +426,7 @@ public final class UndoLog implements TreePlan.Replacements {
         switch (key) {
             case Horizons.KEY -> horizons = new Horizons(hashes, new BinaryReader(row));
             case BriefVersions.KEY -> brief.restore(new BinaryReader(row));
+            case LastPurge.KEY -> lastPurge.restore(new BinaryReader(row));
             case OpenRecords.KEY -> open.restore(row);
             case Room.KEY -> {
                 useTiers(); // the loader needs the digest before it applies the settings

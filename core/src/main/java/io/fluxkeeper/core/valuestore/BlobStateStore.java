@@ -111,8 +111,13 @@ final class BlobStateStore implements StateStore {
     }
 
     @Override
-    public boolean hasRoomForCopy() throws IOException {
-        return rows.hasRoomForCopy();
+    public boolean hasRoomForCopy(long spareBytes) throws IOException {
+        return rows.hasRoomForCopy(spareBytes);
+    }
+
+    @Override
+    public boolean hasReaders() {
+        return !pins.stream().allMatch(BlobStatePin::isReleased);
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Chooses the files to compact. It chooses every file that has no live blobs. It then adds the files with the smallest
+ * Chooses the files to compact. It chooses every file that has no live blobs, or may hold purged data. It then adds the files with the smallest
  * share of live data until the remaining wasted space is within the limit.
  */
 final class CompactionPlanner {
@@ -75,7 +75,9 @@ final class CompactionPlanner {
                 free / (scarce ? SCARCE_FREE_SHARE : FREE_SHARE));
         List<Use> chosen = new ArrayList<>();
         for (Use use : uses) {
-            if (use.needed == 0 || waste > wasteMax && use.fullness() <= fullMax) {
+            if (use.needed == 0
+                    || use.file.checkForPurgedData(use.needed)
+                    || waste > wasteMax && use.fullness() <= fullMax) {
                 chosen.add(use);
                 waste -= use.bytes - use.needed;
             }

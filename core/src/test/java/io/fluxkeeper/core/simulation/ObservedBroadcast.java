@@ -102,6 +102,16 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
+    public void releaseEntries(Zxid upTo) {
+        observed.releaseEntries(upTo);
+    }
+
+    @Override
+    public void prepareTrim() {
+        observed.prepareTrim();
+    }
+
+    @Override
     public void leaveLargeEntriesIn(BlobSource journal) {
         observed.leaveLargeEntriesIn(journal);
     }

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.host.PeerPort;
 import io.fluxkeeper.core.replica.host.ReplicaListener;
@@ -90,6 +91,11 @@ final class SimulatedPorts implements PeerPort, StoragePort, ReplicaListener {
     @Override
     public void rewriteRows(StateSlice slice) {
         peer.trying(() -> peer.transfers().rewriteRows(slice));
+    }
+
+    @Override
+    public void erasePurged(PurgeErasure.Request request) {
+        peer.trying(() -> peer.transfers().erasePurged(request));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.simulation;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -41,6 +42,7 @@ final class SimulatedStoreThread {
     private final Map<Long, StateStore.Pin> pins = new HashMap<>();
     private final StateStores stores;
     private final RewriteInputs rewriteInputs;
+    private final PurgeErasure erasure;
     private SelfRepairingStore store;
     private boolean committing;
     private boolean cleaning;
@@ -52,6 +54,7 @@ final class SimulatedStoreThread {
         this.random = random;
         this.stores = recovered.stores();
         this.rewriteInputs = new RewriteInputs(peer::take, warning -> peer.event(16, () -> warning), () -> {});
+        this.erasure = new PurgeErasure(rewriteInputs::warn);
         this.store = new SelfRepairingStore(recovered.store(), stores, rewriteInputs);
     }
 
@@ -65,6 +68,16 @@ final class SimulatedStoreThread {
 
     void rewriteRows(StateSlice slice) throws IOException {
         store.accept(slice);
+    }
+
+    void erasePurged(PurgeErasure.Request request) throws IOException {
+        PurgeErasure.Status status = erasure.step(request, store, peer.values().files());
+        if (status == PurgeErasure.Status.NEEDS_CHECKPOINT) {
+            commitSoon();
+        } else if (!cleaning) {
+            clean();
+        }
+        peer.later(random.nextInt(10), () -> peer.take(new ReplicaInput.ErasureStep(status)));
     }
 
     void offerBlocks(StateChunk blocks) throws IOException {

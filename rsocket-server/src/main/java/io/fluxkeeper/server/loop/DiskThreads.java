@@ -2,6 +2,7 @@ package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.host.StoragePort;
 import io.fluxkeeper.core.state.StateSlice;
@@ -38,6 +39,11 @@ public record DiskThreads(JournalThread journal, StoreThread store, BlobThread b
     @Override
     public void rewriteRows(StateSlice slice) {
         store.rewriteRows(slice);
+    }
+
+    @Override
+    public void erasePurged(PurgeErasure.Request request) {
+        store.erasePurged(request, blobs.files());
     }
 
     @Override

@@ -11,6 +11,7 @@ public final class StateSize {
     private volatile long sessionsExpired;
     private volatile int quotasExceeded;
     private volatile int foreignPeers;
+    private volatile boolean erasurePending;
     private volatile @Nullable String healthWarning;
 
     void publish(Replica replica) {
@@ -20,6 +21,7 @@ public final class StateSize {
         sessionsExpired = replica.sessionsExpired();
         quotasExceeded = replica.quotasExceeded();
         foreignPeers = replica.foreignPeers();
+        erasurePending = replica.isErasurePending();
         healthWarning = replica.healthWarning();
     }
 
@@ -52,5 +54,9 @@ public final class StateSize {
 
     public @Nullable String healthWarning() {
         return healthWarning;
+    }
+
+    public boolean isErasurePending() {
+        return erasurePending;
     }
 }

@@ -2,7 +2,9 @@ package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -76,6 +78,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     private volatile boolean stopping;
 
     private final RewriteInputs rewriteInputs;
+    private final PurgeErasure erasure = new PurgeErasure(message -> LOG.warn("{}", message));
 
     /** Written only by this thread. */
     private volatile SelfRepairingStore store;
@@ -168,6 +171,21 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /** Queues rows for a new state file. The store asks for one slice at a time, so they need no limit here. */
     public void rewriteRows(StateSlice slice) {
         execute((inUse, ignored) -> store.accept(slice));
+    }
+
+    /** Queues one step of removing purged data from the files. */
+    void erasePurged(PurgeErasure.Request request, BlobFiles blobs) {
+        execute((inUse, ignored) -> {
+            PurgeErasure.Status status = erasure.step(request, store, blobs);
+            switch (status) {
+                case NEEDS_CHECKPOINT -> commit();
+                case NEEDS_COMPACTION -> compactAtNanos = System.nanoTime();
+                case ERASED ->
+                    LOG.info("Erased the data that was purged up to zxid {} from this peer's files", request.purge());
+                default -> {}
+            }
+            mailbox.internal(new ReplicaInput.ErasureStep(status));
+        });
     }
 
     /** See {@link SelfRepairingStore#missingBlocks}. */

@@ -297,6 +297,10 @@ public final class RunningPeer implements ReplicaListener {
         meters.counter("fluxkeeper.sessions.expired", "Sessions of the ensemble that expired", size::sessionsExpired);
         meters.gauge("fluxkeeper.peers.foreign", "Peers of other ensembles seen in the last 10 s", size::foreignPeers);
         meters.gauge("fluxkeeper.quotas.exceeded", "Paths that exceed a soft quota limit", size::quotasExceeded);
+        meters.gauge(
+                "fluxkeeper.purge.pending",
+                "1 if this peer's files may still hold purged data",
+                () -> size.isErasurePending() ? 1 : 0);
         meters.counter(
                 "fluxkeeper.states.differ",
                 "State mismatches that this leader found where no quorum agreed on the correct state",

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.host.ClientPort;
 import io.fluxkeeper.core.replica.host.EffectExecutor;
@@ -79,6 +80,9 @@ record InMemoryPorts(Consumer<ReplicaEffect.SendFrame> frames, Consumer<Input> i
 
     @Override
     public void trim(Zxid zxid) {}
+
+    @Override
+    public void erasePurged(PurgeErasure.Request request) {}
 
     @Override
     public void distrustState(Zxid zxid) {}

@@ -97,6 +97,10 @@ final class PeerDisk {
         }
     }
 
+    FaultyFiles files() {
+        return files;
+    }
+
     VersionedStateFiles states() {
         return states;
     }

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -63,6 +64,7 @@ final class PeerStorage implements StoragePort {
     private final Map<Long, StateStore.Pin> offered = new HashMap<>();
 
     private final RewriteInputs rewriteInputs;
+    private final PurgeErasure erasure;
     private SelfRepairingStore store;
     private boolean commitDue;
 
@@ -84,6 +86,7 @@ final class PeerStorage implements StoragePort {
         this.journal = recovered.journal();
         this.rewriteInputs = new RewriteInputs(mailbox::internal, warnings, () -> {});
         this.store = new SelfRepairingStore(recovered.store(), recovered.stores(), rewriteInputs);
+        this.erasure = new PurgeErasure(warnings);
         this.states = states;
         this.stores = recovered.stores();
         this.values = recovered.values();
@@ -126,12 +129,16 @@ final class PeerStorage implements StoragePort {
         if (store.isRewriting()) {
             return;
         }
+        compact(false);
+        submit(new Input.Checkpointed(store.meta().applied()));
+    }
+
+    private void compact(boolean force) throws IOException {
         boolean cleaning = true;
         while (cleaning) {
-            cleaning = store.reclaimStep(false);
+            cleaning = store.reclaimStep(force);
         }
         states.synced();
-        submit(new Input.Checkpointed(store.meta().applied()));
     }
 
     @Override
@@ -167,6 +174,19 @@ final class PeerStorage implements StoragePort {
     @Override
     public void rewriteRows(StateSlice slice) {
         now(() -> store.accept(slice));
+    }
+
+    @Override
+    public void erasePurged(PurgeErasure.Request request) {
+        now(() -> {
+            PurgeErasure.Status status = erasure.step(request, store, values);
+            if (status == PurgeErasure.Status.NEEDS_CHECKPOINT) {
+                commit();
+            } else {
+                compact(true);
+            }
+            mailbox.internal(new ReplicaInput.ErasureStep(status));
+        });
     }
 
     SelfRepairingStore store() {

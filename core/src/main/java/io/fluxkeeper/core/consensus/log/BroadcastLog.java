@@ -54,4 +54,7 @@ public interface BroadcastLog {
 
     /** Reports that the state store has a durable checkpoint at this zxid. */
     void checkpointed(Zxid zxid);
+
+    /** See {@code AtomicBroadcast.prepareTrim}. */
+    default void prepareTrim() {}
 }

@@ -125,8 +125,17 @@ public final class LogRetention {
         diskLow = low;
     }
 
+    /** Drops the entries up to this zxid that are kept only in case a follower returns. */
+    public void release(Zxid upTo) {
+        history.trim(Zxid.min(upTo, unneeded()), 0, 0);
+    }
+
+    private Zxid unneeded() {
+        return allPins().map(RetentionPin::after).reduce(checkpointed, Zxid::min);
+    }
+
     private void trim() {
-        Zxid unneeded = allPins().map(RetentionPin::after).reduce(checkpointed, Zxid::min);
+        Zxid unneeded = unneeded();
         long kept = diskLow ? Math.min(bytesKept, DISK_LOW_BYTES_KEPT) : bytesKept;
         boolean keeps = !lostEntry.isAfter(history.base());
         history.trim(unneeded, keeps ? entriesKept : 0, keeps ? kept : 0);

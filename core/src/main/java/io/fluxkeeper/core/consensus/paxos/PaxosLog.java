@@ -44,6 +44,9 @@ final class PaxosLog implements BroadcastLog {
      */
     private Zxid decidedWritten;
 
+    /** Whether the current batch must record the decisions even if it writes nothing else. */
+    private boolean decidedDue;
+
     /** The ballot under which this peer is currently accepting consecutive slots. */
     private Ballot run = Ballot.NONE;
 
@@ -363,9 +366,15 @@ final class PaxosLog implements BroadcastLog {
      * waiting for a leader.
      */
     void piggybackDecided() {
-        if (durability.lastWritten() == openBatch()) {
+        if (decidedDue || durability.lastWritten() == openBatch()) {
+            decidedDue = false;
             writeDecided();
         }
+    }
+
+    @Override
+    public void prepareTrim() {
+        decidedDue = true;
     }
 
     /** Returns the journal batch with which all votes and decisions so far become durable. */

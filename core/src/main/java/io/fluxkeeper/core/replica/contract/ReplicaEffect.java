@@ -9,6 +9,7 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
@@ -67,6 +68,8 @@ public sealed interface ReplicaEffect {
         void onFlushRows(FlushRows effect);
 
         void onRewriteRows(RewriteRows effect);
+
+        void onErasePurged(ErasePurged effect);
 
         void onStateTransfer(StateTransfer effect);
 
@@ -433,6 +436,14 @@ public sealed interface ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onRewriteRows(this);
+        }
+    }
+
+    /** Run one step of removing purged data from the files. */
+    record ErasePurged(PurgeErasure.Request request) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onErasePurged(this);
         }
     }
 }

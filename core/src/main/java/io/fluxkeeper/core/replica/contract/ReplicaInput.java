@@ -7,6 +7,7 @@ import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.repair.RewriteProgress;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.BlockPlaceholder;
@@ -61,6 +62,8 @@ public sealed interface ReplicaInput {
         void onStoredAhead(StoredAhead input);
 
         void onStoreRewriting(StoreRewriting input);
+
+        void onErasureStep(ErasureStep input);
 
         void onBlobsRead(BlobsRead input);
 
@@ -367,6 +370,14 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onStoreRewriting(this);
+        }
+    }
+
+    /** The response to {@link ReplicaEffect.ErasePurged}. */
+    record ErasureStep(PurgeErasure.Status status) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onErasureStep(this);
         }
     }
 }

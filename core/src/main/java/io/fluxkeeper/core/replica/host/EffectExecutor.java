@@ -131,6 +131,11 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
+        public void onErasePurged(ReplicaEffect.ErasePurged effect) {
+            storage.erasePurged(effect.request());
+        }
+
+        @Override
         public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
             peers.stateTransfer(effect);
         }

@@ -24,7 +24,6 @@ public record RewriteInputs(Consumer<ReplicaInput> mailbox, Consumer<String> war
     public void onRewriteEnded(@Nullable StateMeta checkpoint) {
         mailbox.accept(new ReplicaInput.StoreRewriting(null));
         if (checkpoint != null) {
-            onReplaced.run();
             mailbox.accept(new ReplicaInput.Consensus(new Input.Checkpointed(checkpoint.applied())));
         }
     }
@@ -32,5 +31,10 @@ public record RewriteInputs(Consumer<ReplicaInput> mailbox, Consumer<String> war
     @Override
     public void warn(String message) {
         warnings.accept(message);
+    }
+
+    @Override
+    public void onRepaired() {
+        onReplaced.run();
     }
 }

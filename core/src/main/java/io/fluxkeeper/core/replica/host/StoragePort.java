@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica.host;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateDelta;
@@ -26,6 +27,9 @@ public interface StoragePort {
 
     /** Passes on the rows that the store has asked for, in order with the deltas. */
     void rewriteRows(StateSlice slice);
+
+    /** Runs one step of the erasure, in order with the deltas, and reports its status to the mailbox. */
+    void erasePurged(PurgeErasure.Request request);
 
     void readChanges(ReplicaEffect.ReadChanges request);
 
