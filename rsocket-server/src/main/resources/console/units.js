@@ -12,7 +12,12 @@ export const time = millis => new Date(millis).toLocaleString();
 const ZXID = /^(\d+):(\d+)$/;
 
 /** Describes a point in time, which is a zxid or an ISO 8601 time. */
-export const describePoint = at => (ZXID.test(at) ? `zxid ${at}` : time(Date.parse(at)));
+export function describePoint(at) {
+  if (ZXID.test(at) || /^0x/i.test(at)) {
+    return `zxid ${at}`;
+  }
+  return /^\d{4}-/.test(at) && Date.parse(at) >= 0 ? time(Date.parse(at)) : at;
+}
 
 /** Returns the point just before a transaction. */
 export const pointBefore = zxid => zxid.replace(ZXID, (all, epoch, counter) => `${epoch}:${counter - 1}`);

@@ -45,7 +45,8 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
     }
 
     /**
-     * Parses the form that {@link #toString} prints, such as {@code 4:17}, or the packed number.
+     * Parses the form that {@link #toString} prints, such as {@code 4:17}, or the packed number, which may be
+     * hexadecimal as ZooKeeper's tools print it: {@code 0x40000000011}.
      *
      * @throws IllegalArgumentException if the text is neither
      */
@@ -54,12 +55,13 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
             int colon = text.indexOf(':');
             return of(Long.parseLong(text.substring(0, colon)), Long.parseLong(text.substring(colon + 1)));
         }
-        if (!text.matches("[0-9]{1,19}")) {
+        boolean hex = text.matches("0[xX][0-9a-fA-F]{1,16}");
+        if (!hex && !text.matches("[0-9]{1,19}")) {
             throw new IllegalArgumentException(
                     "a zxid must be EPOCH:COUNTER, such as 4:17, or a number, not '" + text + "'");
         }
         try {
-            return new Zxid(Long.parseLong(text));
+            return new Zxid(hex ? Long.parseLong(text.substring(2), 16) : Long.parseLong(text));
         } catch (NumberFormatException tooLarge) {
             throw new IllegalArgumentException("a zxid must fit in 63 bits; '" + text + "' is too large", tooLarge);
         }

@@ -14,8 +14,10 @@ import java.util.regex.Pattern;
  */
 public final class Durations {
     private static final Pattern TIME = Pattern.compile(
-            "([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(ms|msecs?|millis|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|)",
+            "([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(ms|msecs?|millis|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|w|weeks?|)",
             Pattern.CASE_INSENSITIVE);
+    private static final Pattern PART = Pattern.compile("[0-9]{1,9}(?:\\.[0-9]{1,3})? ?[a-z]+ ?");
+    private static final Pattern SUM = Pattern.compile("(?:" + PART + "){1,5}");
     private static final Duration TIMEOUT_MAX = Duration.ofHours(24);
     private static final Duration TTL_MAX = Duration.ofMillis(Operation.Create.TTL_MILLIS_MAX);
 
@@ -27,6 +29,21 @@ public final class Durations {
 
     public static Duration timeToLive(String text) {
         return parse(text, TTL_MAX, "a TTL must be at most " + TTL_MAX.toDays() + "d");
+    }
+
+    /** Parses a duration that may be zero or have several parts, such as {@code 1h30m}. Units are in lower case: 1M is no minute. */
+    public static Duration sum(String text) {
+        if (!isSum(text)) {
+            throw syntaxError(text);
+        }
+        return PART.matcher(text)
+                .results()
+                .map(part -> number(part.group().strip()))
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    static boolean isSum(String text) {
+        return SUM.matcher(text).matches();
     }
 
     private static Duration parse(String text, Duration max, String tooLong) {
@@ -52,6 +69,7 @@ public final class Durations {
                     "a duration must have a unit: " + number + "s for seconds, " + number + "ms for milliseconds");
         }
         Duration one = switch (unit.charAt(0)) {
+            case 'w' -> Duration.ofDays(7);
             case 'd' -> Duration.ofDays(1);
             case 'h' -> Duration.ofHours(1);
             case 's' -> Duration.ofSeconds(1);

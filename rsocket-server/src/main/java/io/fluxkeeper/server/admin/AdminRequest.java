@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.options.Times;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -7,7 +8,6 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -99,14 +99,14 @@ public final class AdminRequest {
         return znode(name);
     }
 
-    /** Parses a required parameter as {@code EPOCH:COUNTER}, or as a past ISO 8601 time with an offset. */
+    /** Parses a required parameter as a zxid, an age or a past time. A time must name its zone, since the caller's is unknown. */
     PointInTime pointInTime(String name) {
         String text = required(name);
         try {
-            if (text.matches("[0-9]+:[0-9]+")) {
+            if (text.matches("[0-9]+:[0-9]+|0[xX].+")) {
                 return PointInTime.of(Zxid.parse(text));
             }
-            Instant time = OffsetDateTime.parse(text).toInstant();
+            Instant time = Times.parse(text, Instant.now(), null);
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             if (time.isAfter(now.plus(CLOCK_SKEW))) {
                 throw new AdminEndpoint.AdminRequestException(
@@ -114,8 +114,9 @@ public final class AdminRequest {
             }
             return PointInTime.ofEpochMillis(time.toEpochMilli());
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrong) {
-            throw new AdminEndpoint.AdminRequestException(
-                    name + " must be a zxid like 4:17 or a time like 2026-05-04T09:30:00Z, not \"" + text + "\"");
+            throw new AdminEndpoint.AdminRequestException(name
+                    + " must be a zxid like 4:17 or a time like 2026-05-04T09:30:00Z, yesterday 23:50 UTC or 10m, not \""
+                    + text + "\"");
         }
     }
 

@@ -2,7 +2,9 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.PastTree;
+import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,5 +26,16 @@ final class AtOption {
     /** Returns null if the option was not given. */
     @Nullable PastTree of(FluxkeeperClient client) {
         return at == null ? null : client.asOf(at.point());
+    }
+
+    /** Reads one znode without its data. Returns null if the option was not given. */
+    @Nullable PastZnode read(BlockingClient service, ZnodePath path) throws InterruptedException {
+        return at == null
+                ? null
+                : service.await(service.forReads()
+                        .asOf(at.point())
+                        .entries(path.value(), 0, false)
+                        .single()
+                        .map(PastEntries::znode));
     }
 }

@@ -19,8 +19,9 @@ record PastPoint(PointInTime point, @Nullable String doubt) {
     static final String LABEL = "WHEN";
 
     /** The accepted forms, for help texts and errors. */
-    static final String FORMS = "an age (10m, 1h30m), a time today (14:05:00), a date with an optional time"
-            + " (2026-01-31 14:05, 2026-01-31T13:05:00Z) or a zxid (4:170)";
+    static final String FORMS =
+            "an age (10m, 1h30m, 1w), a time (14:05:00, yesterday 23:50), a date with an optional time"
+                    + " (2026-01-31 14:05 UTC, 2026-01-31T13:05:00Z) or a zxid (4:170, 0x400000000aa)";
 
     /** Formats a point so that {@link PastPointConverter} reads back exactly the same one. */
     static String text(PointInTime point) {
@@ -30,6 +31,12 @@ record PastPoint(PointInTime point, @Nullable String doubt) {
         }
         Zxid zxid = Objects.requireNonNull(point.zxid());
         return PastPointConverter.isAmbiguous(zxid.toString()) ? Long.toString(zxid.value()) : zxid.toString();
+    }
+
+    /** Like {@link #text}, for a command to paste: a leading zero keeps a zxid such as 1:30 from looking like a time. */
+    static String argument(PointInTime point) {
+        String text = text(point);
+        return PastPointConverter.isTimeOfDay(text) ? text.replace(":", ":0") : text;
     }
 
     /** Like {@link #text}, for use in a sentence. */

@@ -1,21 +1,14 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.client.options.Times;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PointInTime;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -23,13 +16,6 @@ import picocli.CommandLine.TypeConversionException;
 class PastPointConverter implements ITypeConverter<PastPoint> {
     private static final Pattern ZXID = Pattern.compile("[0-9]+(:[0-9]+)?");
     private static final Pattern HOURS_AND_MINUTES = Pattern.compile("([01]?[0-9]|2[0-3]):[0-5][0-9]");
-    private static final Pattern AGE_PART = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?([a-z]+) ?");
-    private static final Pattern AGE = Pattern.compile("(?:" + AGE_PART + "){1,5}");
-
-    /** A time of day. It may have an offset, and its hour may lack the leading zero. */
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,2})(:[0-9:.]+) ?([Zz]|[-+][0-9]{2}(?::?[0-9]{2})?)?");
-
-    private static final Pattern DATE = Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})(?:[Tt ](.+))?");
 
     /** A time that a peer has just printed must be accepted, even if that peer's clock is slightly ahead. */
     private static final Duration CLOCK_SKEW = Duration.ofSeconds(2);
@@ -60,15 +46,17 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
     @Override
     public PastPoint convert(String typed) {
         String text = typed.strip();
+        if (text.startsWith("0x") || text.startsWith("0X")) {
+            return new PastPoint(PointInTime.of(new Arguments.ZxidConverter().convert(text)), null);
+        }
         if (ZXID.matcher(text).matches()) {
             return zxid(text);
         }
         Instant now = now();
         Instant time;
         try {
-            String age = text.replaceFirst(" +ago$", "");
-            time = AGE.matcher(age).matches() ? now.minusMillis(millisOf(age)) : dateOrTime(text);
-        } catch (DateTimeException | IllegalArgumentException malformed) {
+            time = Times.parse(text, now, clock.getZone());
+        } catch (DateTimeException malformed) {
             throw new TypeConversionException("a point in time must be " + PastPoint.FORMS + ", not '" + typed + "'");
         }
         if (time.isAfter(now.plus(CLOCK_SKEW))) {
@@ -81,10 +69,14 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
 
     /**
      * Whether the text is both a zxid and a time of day. As a zxid, a time would name a very old point, and a revert to it would delete
-     * whatever is younger. The first zxids of a new ensemble are exempt, because every new user meets them.
+     * whatever is younger. The first zxids of a new ensemble are exempt, because scripts pass them; see {@link MistakenTime}.
      */
     static boolean isAmbiguous(String text) {
-        return HOURS_AND_MINUTES.matcher(text).matches() && !text.matches("1:[1-5][0-9]");
+        return isTimeOfDay(text) && !text.matches("1:[1-5][0-9]");
+    }
+
+    static boolean isTimeOfDay(String text) {
+        return HOURS_AND_MINUTES.matcher(text).matches();
     }
 
     Instant now() {
@@ -102,8 +94,7 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
         }
         if (text.contains(":")) {
             String doubt = text + " was read as a zxid; for a time of day, add the seconds: " + text + ":00";
-            return new PastPoint(
-                    PointInTime.of(zxid), HOURS_AND_MINUTES.matcher(text).matches() ? doubt : null);
+            return new PastPoint(PointInTime.of(zxid), isTimeOfDay(text) ? doubt : null);
         }
         if (zxid.epoch() == 1 && number >= EPOCH_MILLIS_MIN) {
             return unlikelyZxid(zxid, notAZxid(text, "milliseconds", Instant.ofEpochMilli(number)));
@@ -127,36 +118,5 @@ class PastPointConverter implements ITypeConverter<PastPoint> {
     private static String notAZxid(String text, String unit, Instant time) {
         return "a number is read as a zxid, but " + text + " looks like " + unit + " since 1970; for that time, give "
                 + time;
-    }
-
-    private static long millisOf(String age) {
-        long millis = 0;
-        for (Matcher part = AGE_PART.matcher(age); part.find(); ) {
-            long unit = Durations.timeout("1" + part.group(2)).toMillis();
-            millis += Math.round(Double.parseDouble(part.group(1)) * unit);
-        }
-        return millis;
-    }
-
-    private Instant dateOrTime(String text) {
-        Matcher date = DATE.matcher(text);
-        return date.matches()
-                ? timeOn(LocalDate.parse(date.group(1)), Objects.requireNonNullElse(date.group(2), "00:00"))
-                : timeOn(null, text);
-    }
-
-    /** @param date null for today, in the time zone of the text */
-    private Instant timeOn(@Nullable LocalDate date, String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            throw new DateTimeException(text);
-        }
-        String offset = time.group(3);
-        ZoneId zone = offset == null ? clock.getZone() : ZoneOffset.of(offset.toUpperCase(Locale.ROOT));
-        String hour = time.group(1).length() == 1 ? "0" + time.group(1) : time.group(1);
-        return LocalTime.parse(hour + time.group(2))
-                .atDate(date == null ? LocalDate.now(clock.withZone(zone)) : date)
-                .atZone(zone)
-                .toInstant();
     }
 }

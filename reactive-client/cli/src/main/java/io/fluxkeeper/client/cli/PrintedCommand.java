@@ -19,7 +19,7 @@ final class PrintedCommand {
             words.add("fluxkeeper");
             words.addAll(environment.root().contextChoice().wordsWithoutPassword());
         }
-        words.addAll(List.of("revert", path.value(), "--to", PastPoint.text(to)));
+        words.addAll(List.of("revert", path.value(), "--to", PastPoint.argument(to)));
         words.addAll(options);
         return words.stream().map(PrintedCommand::quote).collect(Collectors.joining(" "));
     }
