@@ -10,6 +10,8 @@ const COLUMNS = ["Peer", "Address", "Role", "Lag", "Disk free", "Disk write", "Z
 
 /** Chooses a setting's unit from its name. The first matching pattern applies. */
 const UNITS = [
+  [/^undoBytesMax$/, value => (value ? size(value) : "follows the size of the tree")],
+  [/^undoMillis$/, value => (value ? duration(value) : "off")],
   [/Millis/, duration],
   [/Bytes/, size],
   [/^enforce/, value => (value ? "on" : "off")],

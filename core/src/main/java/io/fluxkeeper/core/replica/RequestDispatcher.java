@@ -22,7 +22,6 @@ import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.write.ReplyResendThrottle;
 import io.fluxkeeper.core.replica.write.RequestedWrite;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
-import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import java.util.function.Supplier;
@@ -162,8 +161,7 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
 
     @Override
     public void onChangeSettings(Requested from, ClientRequest.ChangeSettings request) {
-        boolean enforcement = request.changes().containsKey(SettingDefinition.ENFORCE_ACLS);
-        if (isOpen(from) && authorize(from, enforcement ? Action.CHANGE_ACL_ENFORCEMENT : Action.CHANGE_SETTINGS)) {
+        if (isOpen(from) && authorize(from, context.operators.actionOf(request.changes()))) {
             writes.change(from, request);
         }
     }

@@ -178,9 +178,7 @@ public record EnsembleSettings(
                 SettingDefinition.ZOOKEEPER_TIMEOUT_MAX.name(),
                 changes.getOrDefault("sessionTimeoutMillisMax", (long) zooKeeperTimeoutMillisMax()));
         changes.forEach((name, value) -> {
-            if (!(followsTree && name.equals(SettingDefinition.UNDO_BYTES_MAX) && value == 0)) {
-                requireChangeable(name, value, rows);
-            }
+            requireChangeable(name, value, rows, followsTree && name.equals(SettingDefinition.UNDO_BYTES_MAX));
             rows.put(name, value);
         });
         EnsembleSettings changed = ofNames(rows);
@@ -201,7 +199,7 @@ public record EnsembleSettings(
         }
     }
 
-    private static void requireChangeable(String name, long value, SortedMap<String, Long> rows) {
+    private static void requireChangeable(String name, long value, SortedMap<String, Long> rows, boolean allowsZero) {
         SettingDefinition setting = SettingDefinition.named(name);
         if (setting == null || !rows.containsKey(name)) {
             throw new IllegalArgumentException("there is no setting " + name + "; there are " + rows.keySet());
@@ -212,9 +210,10 @@ public record EnsembleSettings(
         if (!setting.isChangeable()) {
             throw new IllegalArgumentException(name + " cannot be changed");
         }
-        if (value < setting.min() || value > setting.max()) {
+        if ((value < setting.min() || value > setting.max()) && !(allowsZero && value == 0)) {
             throw new IllegalArgumentException(
-                    name + " is " + setting.min() + " to " + setting.max() + ", not " + value);
+                    name + (allowsZero ? " is 0, to follow the size of the tree, or " : " is ") + setting.min() + " to "
+                            + setting.max() + ", not " + value);
         }
     }
 

@@ -82,8 +82,12 @@ final class Room extends SmallRow {
         return 2 * Math.max(bytes, earlierBytes);
     }
 
+    long defaultBytes() {
+        return BASE_BYTES + accidentBytes();
+    }
+
     long bytesMax() {
-        return limit == 0 ? BASE_BYTES + accidentBytes() : limit;
+        return limit == 0 ? defaultBytes() : limit;
     }
 
     /** The newest blocks of this weight are kept, whatever their tier. */

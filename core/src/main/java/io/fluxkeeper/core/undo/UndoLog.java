@@ -124,6 +124,10 @@ public final class UndoLog implements TreePlan.Replacements {
         fitIntoRoom();
     }
 
+    long retentionMillis() {
+        return retentionMillis;
+    }
+
     public boolean isEnabled() {
         return retentionMillis > 0;
     }

@@ -2,14 +2,17 @@ package io.fluxkeeper.core.replica.context;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.UndoLimits;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,7 @@ public final class OperatorPolicy {
         /** A purge destroys the past of znodes regardless of their ACLs. */
         PURGE("purge the past", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
 
+        SHORTEN_PAST("shorten the past with undoMillis or undoBytesMax", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
         CHANGE_SETTINGS("change settings", Reserved.ONCE_CLOSED),
         TRANSFER_LEADERSHIP("hand over leadership", Reserved.ONCE_CLOSED),
         LIST_CLIENTS("list clients", Reserved.ONCE_CLOSED),
@@ -99,6 +103,21 @@ public final class OperatorPolicy {
                         ErrorCode.NOT_SERVING,
                         "this peer has not joined a quorum yet, so it cannot check your permission to "
                                 + action.description + "; try another peer");
+    }
+
+    /** The most restricted action that a change of settings amounts to. */
+    public Action actionOf(Map<String, Long> changes) {
+        if (changes.containsKey(SettingDefinition.ENFORCE_ACLS)) {
+            return Action.CHANGE_ACL_ENFORCEMENT;
+        }
+        StateMachine current = state.get();
+        long keptMillis = changes.getOrDefault(
+                SettingDefinition.UNDO_MILLIS, current.settings().undoMillis());
+        long bytesMax = changes.getOrDefault(
+                SettingDefinition.UNDO_BYTES_MAX, current.settings().undoBytesMax());
+        return UndoLimits.wouldShorten(current.undo(), keptMillis, bytesMax)
+                ? Action.SHORTEN_PAST
+                : Action.CHANGE_SETTINGS;
     }
 
     public boolean allows(Action action, List<Identity> identities) {

@@ -3,14 +3,18 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -21,6 +25,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the settings of the ensemble, or changes them atomically without a restart.",
             "Changes apply to all peers at once; a session keeps the timeout it was opened with.",
+            "Lowering undoMillis or undoBytesMax erases a part of the past, so the command asks first.",
+            "From semantics version 8, undoBytesMax=0 lets the room follow the size of the tree.",
             "Raising semanticsVersion is permanent: older releases can no longer read the data.",
             ""
         })
@@ -28,11 +34,17 @@ final class SettingsCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("NAME", "VALUE", "CAN BE");
     private static final String NONE = "-";
 
+    @Option(
+            names = {"-y", "--yes"},
+            order = 1,
+            description = "Shorten the past without asking.")
+    private boolean yes;
+
     @Parameters(
             arity = "0..*",
             paramLabel = "NAME=VALUE",
             hideParamSyntax = true,
-            description = "The settings to change.")
+            description = "The settings to change. Durations and sizes may have a unit: 14d, 90s, 512MiB.")
     private List<String> wanted = new ArrayList<>();
 
     @Spec
@@ -40,8 +52,15 @@ final class SettingsCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        Map<String, Long> changes = changes();
+        Collection<SettingChange> given = parse();
+        Map<String, Long> changes = given.stream().collect(Collectors.toMap(SettingChange::name, SettingChange::value));
         FluxkeeperClient client = service.forReads();
+        if (!yes && given.stream().anyMatch(SettingChange::boundsPast)) {
+            int code = confirmLosses(given, service.await(client.admin().settings()));
+            if (code != Cli.OK) {
+                return code;
+            }
+        }
         if (!changes.isEmpty()) {
             service.awaitWrite(client.admin().changeSettings(changes));
         }
@@ -64,24 +83,43 @@ final class SettingsCommand extends ServiceCommand {
         return Cli.OK;
     }
 
-    private Map<String, Long> changes() {
-        Map<String, Long> changes = new LinkedHashMap<>();
-        for (String change : wanted) {
-            int equals = change.indexOf('=');
-            try {
-                changes.put(
-                        change.substring(0, Math.max(0, equals)),
-                        Long.parseLong(change, equals + 1, change.length(), 10));
-            } catch (NumberFormatException noNumber) {
-                equals = -1;
-            }
-            if (equals <= 0) {
-                throw new ParameterException(
-                        Objects.requireNonNull(spec).commandLine(),
-                        "a setting must be given as NAME=NUMBER, not '" + change + "'");
-            }
+    /** If a name is repeated, its last value counts. */
+    private Collection<SettingChange> parse() {
+        Map<String, SettingChange> changes = new LinkedHashMap<>();
+        try {
+            wanted.stream().map(SettingChange::parse).forEach(change -> changes.put(change.name(), change));
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(Objects.requireNonNull(spec).commandLine(), invalid.getMessage());
         }
-        return changes;
+        return changes.values();
+    }
+
+    /** Returns the exit code. Scripts for 0.5.0 pass plain numbers and cannot know {@code --yes}, so they get only the warning. */
+    private int confirmLosses(Collection<SettingChange> changes, ServerReply.Settings current)
+            throws InterruptedException {
+        Console console = environment().console();
+        List<SettingChange> erasing = new ArrayList<>();
+        for (SettingChange change : changes) {
+            current.settings().stream()
+                    .flatMap(setting -> Stream.ofNullable(change.lossOfPast(setting)))
+                    .forEach(loss -> {
+                        console.printError("warning: " + loss
+                                + (change.mayLackUnit()
+                                        ? "; a plain number counts milliseconds, so add a unit, as in 14d"
+                                        : ""));
+                        erasing.add(change);
+                    });
+        }
+        Prompt prompt = environment().root().prompt();
+        if (prompt == null && erasing.stream().anyMatch(change -> !change.bare() || change.mayLackUnit())) {
+            console.printError("nothing was changed; without a terminal, confirm with --yes");
+            return Cli.USAGE;
+        }
+        if (prompt != null && !erasing.isEmpty() && !prompt.confirm("Shorten the past?")) {
+            console.printError("nothing was changed");
+            return Cli.REFUSED;
+        }
+        return Cli.OK;
     }
 
     private static String range(ServerReply.SettingValue setting) {

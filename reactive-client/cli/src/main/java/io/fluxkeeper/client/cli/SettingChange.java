@@ -1,0 +1,99 @@
+package io.fluxkeeper.client.cli;
+
+import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.core.protocol.ServerReply;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One argument of the {@code settings} command. A setting's name says whether it is a duration or a size.
+ *
+ * @param bare whether the value was given without a unit
+ */
+record SettingChange(String name, long value, boolean bare) {
+    private static final String UNDO_MILLIS = "undoMillis";
+    private static final String UNDO_BYTES_MAX = "undoBytesMax";
+    private static final Pattern SIZE = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(B|[KMG](?:IB|B)?)");
+
+    /** @throws IllegalArgumentException with a message for the user */
+    static SettingChange parse(String text) {
+        int equals = text.indexOf('=');
+        if (equals <= 0) {
+            throw malformed(text);
+        }
+        String name = text.substring(0, equals);
+        String value = text.substring(equals + 1);
+        try {
+            return new SettingChange(name, Long.parseLong(value), true);
+        } catch (NumberFormatException notBare) {
+            if (name.contains("Millis")) {
+                return new SettingChange(name, Durations.sum(value).toMillis(), false);
+            }
+            if (name.contains("Bytes")) {
+                return new SettingChange(name, bytesOf(value), false);
+            }
+            throw malformed(text);
+        }
+    }
+
+    private static IllegalArgumentException malformed(String text) {
+        return new IllegalArgumentException("a setting must be given as NAME=NUMBER, not '" + text + "'");
+    }
+
+    /** As in a peer's configuration, a single letter is a binary unit. */
+    private static long bytesOf(String text) {
+        Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
+        if (!size.matches()) {
+            throw new IllegalArgumentException(
+                    "a size must be a number with a unit, such as 512KiB, 8MiB or 1GiB, not '" + text + "'");
+        }
+        String unit = size.group(2);
+        BigDecimal one = BigDecimal.valueOf(unit.matches(".B") ? 1_000 : 1_024).pow("BKMG".indexOf(unit.charAt(0)));
+        return new BigDecimal(size.group(1)).multiply(one).longValue();
+    }
+
+    boolean boundsPast() {
+        return name.equals(UNDO_MILLIS) || name.equals(UNDO_BYTES_MAX);
+    }
+
+    /** Says what this change erases; null if it erases nothing, or if the ensemble will reject it. */
+    @Nullable String lossOfPast(ServerReply.SettingValue current) {
+        if (!boundsPast()
+                || !current.name().equals(name)
+                || value == current.value()
+                || value != 0
+                        && (value < Objects.requireNonNullElse(current.min(), 0L)
+                                || value > Objects.requireNonNullElse(current.max(), 0L))) {
+            return null;
+        }
+        if (value > current.value() && (name.equals(UNDO_MILLIS) || current.value() != 0)) {
+            return null;
+        }
+        if (name.equals(UNDO_BYTES_MAX)) {
+            return "this " + name + " permanently erases the past that does not fit into "
+                    + (value == 0 ? "the default room" : value + " bytes");
+        }
+        return value == 0
+                ? "undoMillis=0 switches undo off, and permanently erases the whole past"
+                : "this undoMillis permanently erases the past that is older than "
+                        + Duration.ofMillis(value)
+                                .toString()
+                                .substring("PT".length())
+                                .toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether a short retention looks like a number of days, hours or seconds, such as 14 or 604800. */
+    boolean mayLackUnit() {
+        return bare
+                && name.equals(UNDO_MILLIS)
+                && value > 0
+                && value < Duration.ofHours(1).toMillis()
+                && (value % Duration.ofSeconds(1).toMillis() != 0
+                        || value % Duration.ofDays(1).toSeconds() == 0);
+    }
+}
