@@ -284,3 +284,23 @@ tests:
         exp_alerts:
           - exp_labels: {job: pods, ensemble: a, instance: "1", peer: "1", remote: "2", severity: warning}
             exp_annotations: {summary: "1 has no link to peer 2, which is running."}
+  - name: a limit shortens the past of one ensemble, and one peer cannot finish a purge
+    interval: 1m
+    input_series:
+      - {series: 'fluxkeeper_undo_shortened{job="a", instance="1"}', values: '1x35'}
+      - {series: 'fluxkeeper_undo_shortened{job="a", instance="2"}', values: '1x35'}
+      - {series: 'fluxkeeper_undo_shortened{job="b", instance="1"}', values: '0x35'}
+      - {series: 'fluxkeeper_purge_pending{job="a", instance="1"}', values: '1x35'}
+      - {series: 'fluxkeeper_purge_pending{job="a", instance="2"}', values: '1x10 0x25'}
+    alert_rule_test:
+      - eval_time: 17m
+        alertname: FluxkeeperUndoShortened
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations: {summary: "a cannot undo a large or older accident."}
+      - {eval_time: 10m, alertname: FluxkeeperPurgePending, exp_alerts: []}
+      - eval_time: 32m
+        alertname: FluxkeeperPurgePending
+        exp_alerts:
+          - exp_labels: {job: a, instance: "1", severity: warning}
+            exp_annotations: {summary: "The files of 1 may still hold purged data."}

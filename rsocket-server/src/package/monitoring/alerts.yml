@@ -85,6 +85,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ or $labels.ensemble $labels.job }} has {{ $value }} paths beyond a soft limit of their quota."
+      - alert: FluxkeeperUndoShortened
+        expr: max by (job, namespace, ensemble) (fluxkeeper_undo_shortened) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.ensemble $labels.job }} cannot undo a large or older accident."
+      - alert: FluxkeeperPurgePending
+        expr: fluxkeeper_purge_pending > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The files of {{ $labels.instance }} may still hold purged data."
       - alert: FluxkeeperClientsRefused
         expr: sum by (job, namespace, ensemble, instance) (rate(fluxkeeper_mailbox_refused_total{lane="clients"}[5m])) > 1
         for: 5m

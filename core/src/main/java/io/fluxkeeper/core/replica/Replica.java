@@ -55,6 +55,7 @@ import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.undo.UndoReach;
 import io.fluxkeeper.core.watch.WatchOutput;
 import io.fluxkeeper.core.watch.Watches;
 import io.fluxkeeper.core.znode.Identity;
@@ -74,6 +75,9 @@ public final class Replica {
      * occupy.
      */
     private static final int UNSENT_STALL_MILLIS = 2_000;
+
+    /** How often the reach of the undo log is measured, which visits some thousand labels. */
+    private static final int UNDO_REACH_MILLIS = 2_000;
 
     private final ReplicaContext context;
     private final DurabilityGate gate;
@@ -119,6 +123,7 @@ public final class Replica {
     private long heldBackBatch;
     private boolean storeBehind;
     private boolean diskLow;
+    private UndoReach undoReach = UndoReach.NONE;
 
     /**
      * @param state the loaded state; {@code broadcast} must have been created with this state's applied zxid
@@ -292,6 +297,11 @@ public final class Replica {
         return erasure.isPending();
     }
 
+    /** How well the undo log covered the tree within the last few seconds. */
+    public UndoReach undoReach() {
+        return undoReach;
+    }
+
     /** The number of paths that exceed their soft quota. */
     public int quotasExceeded() {
         return context.state.quotasExceeded();
@@ -460,6 +470,10 @@ public final class Replica {
         sequencer.tick();
         processors.forEach(ReplicaProcessor::tick);
         watches.tick(context.tick);
+        if (context.tick % context.ticksOf(UNDO_REACH_MILLIS) == 0 && !context.loadingSnapshot) {
+            boolean diskFull = context.isLeading() && !context.broadcast.hasDiskSpace();
+            undoReach = UndoReach.of(context.state.undo(), context.state.tree(), diskFull, context.nowMillis);
+        }
         versions.tick(sequencer);
     }
 

@@ -56,6 +56,15 @@ enum Lifetime {
         return Math.floorDiv(millis, periodMillis) * periodMillis;
     }
 
+    /** The first restore point that is not before this time. */
+    long pointFrom(long millis) {
+        return pointUpTo(millis + periodMillis - 1);
+    }
+
+    boolean isPromisedBeyond(long retentionMillis) {
+        return promisedMillis > retentionMillis;
+    }
+
     /** Whether a promised restore point may need a version that was replaced at that time. */
     boolean isPromised(long replacedMillis, long nowMillis) {
         return promisedMillis > 0 && replacedMillis > pointUpTo(nowMillis - promisedMillis);

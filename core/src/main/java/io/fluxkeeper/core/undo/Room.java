@@ -41,8 +41,13 @@ final class Room extends SmallRow {
         super(KEY, hashes);
     }
 
+    /** What the records of all znodes would take. */
+    static long weightOf(ZnodeTree tree) {
+        return tree.contentBytes() + (long) UndoRecords.OVERHEAD_BYTES * tree.size();
+    }
+
     void measure(ZnodeTree tree) {
-        long weight = tree.contentBytes() + (long) UndoRecords.OVERHEAD_BYTES * tree.size();
+        long weight = weightOf(tree);
         if (weight > bytes || tree.size() > znodes) {
             bytes = Math.max(bytes, weight | BYTES_MASK);
             znodes = Math.max(znodes, tree.size() | ZNODES_MASK);

@@ -269,6 +269,12 @@ public final class UndoLog implements TreePlan.Replacements {
         Objects.requireNonNull(horizons).raise(block.label, block.last, false);
     }
 
+    /** Whether an accident whose records have this weight would be kept whole. */
+    boolean hasRoomFor(long accident) {
+        Room room = retention.room;
+        return room.limit == 0 || accident <= (subtrees == null ? room.newestBytes() : room.limit - weight());
+    }
+
     /** Whether {@link #shrink} would free anything. */
     public boolean canShrink() {
         return weight() > shrunkBytes();

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.undo.UndoReach;
 import org.jspecify.annotations.Nullable;
 
 /** The size of the state, for metrics. Written by the replica thread after each batch, and read by any thread. */
@@ -11,6 +12,7 @@ public final class StateSize {
     private volatile long sessionsExpired;
     private volatile int quotasExceeded;
     private volatile int foreignPeers;
+    private volatile UndoReach undoReach = UndoReach.NONE;
     private volatile boolean erasurePending;
     private volatile @Nullable String healthWarning;
 
@@ -21,6 +23,7 @@ public final class StateSize {
         sessionsExpired = replica.sessionsExpired();
         quotasExceeded = replica.quotasExceeded();
         foreignPeers = replica.foreignPeers();
+        undoReach = replica.undoReach();
         erasurePending = replica.isErasurePending();
         healthWarning = replica.healthWarning();
     }
@@ -58,5 +61,9 @@ public final class StateSize {
 
     public boolean isErasurePending() {
         return erasurePending;
+    }
+
+    public UndoReach undoReach() {
+        return undoReach;
     }
 }

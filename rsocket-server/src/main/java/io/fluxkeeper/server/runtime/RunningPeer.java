@@ -298,6 +298,18 @@ public final class RunningPeer implements ReplicaListener {
         meters.gauge("fluxkeeper.peers.foreign", "Peers of other ensembles seen in the last 10 s", size::foreignPeers);
         meters.gauge("fluxkeeper.quotas.exceeded", "Paths that exceed a soft quota limit", size::quotasExceeded);
         meters.gauge(
+                "fluxkeeper.undo.reach.seconds",
+                "Age of the oldest point to which the whole tree can be restored",
+                () -> TimeUnit.MILLISECONDS.toSeconds(size.undoReach().millis()));
+        meters.gauge(
+                "fluxkeeper.undo.shortened",
+                "1 if the undo log cannot keep its promise",
+                () -> size.undoReach().shortened() ? 1 : 0);
+        meters.gauge(
+                "fluxkeeper.undo.bytes",
+                "Size of the undo log, including its large values",
+                () -> size.undoReach().bytes());
+        meters.gauge(
                 "fluxkeeper.purge.pending",
                 "1 if this peer's files may still hold purged data",
                 () -> size.isErasurePending() ? 1 : 0);
