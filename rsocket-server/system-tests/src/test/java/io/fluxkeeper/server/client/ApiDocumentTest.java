@@ -110,10 +110,11 @@ class ApiDocumentTest {
                 client -> replay(client, ApiDocument.examples(released), ApiDocument::matchEarlier, example -> {}));
     }
 
-    /** Substitutes the current semantics version, which a new ensemble always has. */
+    /** Substitutes the current semantics version, which a new ensemble always has, and its initial undoBytesMax. */
     private static String withTodaysSemantics(String document) {
-        return document.replaceAll(
-                "(\"semanticsVersion\"(?:, \"value\")?: \"|\"knows\": )\\d+", "$1" + SemanticsVersion.known());
+        return document.replace("\"undoBytesMax\", \"value\": \"134217728\"", "\"undoBytesMax\", \"value\": \"0\"")
+                .replaceAll(
+                        "(\"semanticsVersion\"(?:, \"value\")?: \"|\"knows\": )\\d+", "$1" + SemanticsVersion.known());
     }
 
     private interface Replay {

@@ -30,8 +30,8 @@ class PastGuardsTest {
     @BeforeEach
     void start() {
         peer = new SinglePeerEnsemble(data);
-        client = peer.client();
-        cli = new CommandLines(peer.address());
+        client = peer.lastingClient();
+        cli = new CommandLines(peer.server().clientAddress().toString());
     }
 
     @AfterEach
@@ -98,5 +98,21 @@ class PastGuardsTest {
                 .doesNotContain("numChildren");
         assertThat(exits(1, "stat", "--at", then, "/never").err()).contains("NO_NODE");
         exits(2, "stat", "--at", then, "--allow-stale", "/a");
+    }
+
+    @Test
+    void aTimeOfDayIsNotTakenForAnEarlyZxid() {
+        for (int i = 0; i < 150; i++) {
+            put("/app/" + i, "");
+        }
+
+        assertThat(exits(2, "revert", "/app", "--to", "1:30", "--yes").err())
+                .contains("1:30:00 for the time", "1:030 for the zxid");
+        exits(0, "stat", "/app/149");
+
+        exits(0, "delete", "/app/0");
+        exits(0, "revert", "/app/0", "--to", "1:30", "--yes");
+        exits(0, "revert", "/app", "--to", "1:030", "--yes");
+        exits(1, "stat", "/app/149");
     }
 }

@@ -77,7 +77,7 @@ class ReleasedProgramsTest {
     @MethodSource(COMMITS)
     @Timeout(300) // replays a whole transcript
     void cliCommandsAreBackwardCompatible(String commit) throws IOException {
-        List<Ran> before = CliTranscript.read(withoutLeakedLockPaths(released(commit, "cli.txt")));
+        List<Ran> before = CliTranscript.read(withTodaysUndoLimit(withoutLeakedLockPaths(released(commit, "cli.txt"))));
         List<Ran> today = CliTranscript.run(before.stream().map(Ran::command).toList());
 
         List<String> broken = new ArrayList<>();
@@ -85,6 +85,13 @@ class ReleasedProgramsTest {
             compare(before.get(i), today.get(i), broken);
         }
         assertThat(broken).as("removed from the command line, or changed").isEmpty();
+    }
+
+    /** A new ensemble of 0.5.0 started with a limit on its undo log. */
+    private static List<String> withTodaysUndoLimit(List<String> transcript) {
+        return transcript.stream()
+                .map(line -> line.replaceFirst("(?<name>undoBytesMax(?: +|\",\"value\":))134217728", "${name}0"))
+                .toList();
     }
 
     /** Releases up to 0.4.0 left the two paths of the transcript's locks behind, and their status counted them. */
