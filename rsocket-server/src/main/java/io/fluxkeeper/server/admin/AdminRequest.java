@@ -1,14 +1,8 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.options.Times;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The path, query parameters and relevant headers of a request. */
 public final class AdminRequest {
-    /** How far the caller's clock may be ahead of this peer's. */
-    private static final Duration CLOCK_SKEW = Duration.ofSeconds(3);
 
     private final String path;
     private final Map<String, List<String>> parameters;
@@ -99,28 +91,7 @@ public final class AdminRequest {
         return znode(name);
     }
 
-    /** Parses a required parameter as a zxid, an age or a past time. A time must name its zone, since the caller's is unknown. */
-    PointInTime pointInTime(String name) {
-        String text = required(name);
-        try {
-            if (text.matches("[0-9]+:[0-9]+|0[xX].+")) {
-                return PointInTime.of(Zxid.parse(text));
-            }
-            Instant time = Times.parse(text, Instant.now(), null);
-            Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-            if (time.isAfter(now.plus(CLOCK_SKEW))) {
-                throw new AdminEndpoint.AdminRequestException(
-                        text + " is in the future; " + name + " must be a time up to " + now);
-            }
-            return PointInTime.ofEpochMillis(time.toEpochMilli());
-        } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrong) {
-            throw new AdminEndpoint.AdminRequestException(name
-                    + " must be a zxid like 4:17 or a time like 2026-05-04T09:30:00Z, yesterday 23:50 UTC or 10m, not \""
-                    + text + "\"");
-        }
-    }
-
-    private String required(String name) {
+    String required(String name) {
         String text = text(name);
         if (text == null) {
             throw new AdminEndpoint.AdminRequestException("the parameter " + name + " is required");

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.options.Times;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PointInTime;
@@ -8,7 +10,10 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpMethod;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +26,9 @@ import reactor.core.publisher.Mono;
  * from today. DELETE purges the subtree's past.
  */
 public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEndpoint {
+    /** How far the caller's clock may be ahead of this peer's. */
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(3);
+
     /** The maximum bytes of znode data in one response. Each entry gets an equal share. */
     private static final int DATA_BYTES_MAX = 256 << 10;
 
@@ -35,7 +43,7 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path", "at", "depth", "changed", "after", "limit", "offset"));
         ZnodePath path = query.znode("path");
-        PointInTime at = query.text("at") == null ? null : query.pointInTime("at");
+        PointInTime at = query.text("at") == null ? null : pointInTime(query, "at");
         int depth = (int) query.number("depth", 0, Integer.MAX_VALUE, -1);
         boolean changed = query.number("changed", 0, 1, 0) == 1;
         int limit = (int) query.number("limit", 1, ITEMS_MAX, ITEMS_MAX);
@@ -92,4 +100,24 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
     }
 
     private record Purged(String path, String zxid) {}
+
+    /** Parses a required parameter as a zxid, an age or a past time. A time must name its zone, since the caller's is unknown. */
+    static PointInTime pointInTime(AdminRequest query, String name) {
+        String text = query.required(name);
+        try {
+            if (text.matches("[0-9]+:[0-9]+|0[xX].+")) {
+                return PointInTime.of(Zxid.parse(text));
+            }
+            Instant time = Times.parse(text, Instant.now(), null);
+            Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+            if (time.isAfter(now.plus(CLOCK_SKEW))) {
+                throw new AdminRequestException(text + " is in the future; " + name + " must be a time up to " + now);
+            }
+            return PointInTime.ofEpochMillis(time.toEpochMilli());
+        } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrong) {
+            throw new AdminRequestException(name
+                    + " must be a zxid like 4:17 or a time like 2026-05-04T09:30:00Z, yesterday 23:50 UTC or 10m, not \""
+                    + text + "\"");
+        }
+    }
 }

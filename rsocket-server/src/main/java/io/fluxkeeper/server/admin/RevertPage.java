@@ -92,7 +92,7 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
     }
 
     private Mono<Planned> plan(ZnodePath path, AdminRequest query) {
-        PointInTime at = query.pointInTime("at");
+        PointInTime at = PastPage.pointInTime(query, "at");
         boolean reopen = query.number("reopen", 0, 1, 0) == 1;
         return LocalPast.bounded(Mono.defer(() -> {
                     RevertPlanner planner = new RevertPlanner(PLAN_BYTES_MAX, reopen);
