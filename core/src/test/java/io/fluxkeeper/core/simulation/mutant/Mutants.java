@@ -57,7 +57,7 @@ public final class Mutants {
                     "epoch before history",
                     "durable before message, durable before applied, leader completeness",
                     GATE,
-                    "lastClosed++;\n            effects.add(new ReplicaEffect.Persist(new JournalBatch(lastClosed, format, committed, open)));",
+                    "lastClosed++;\n            effects.add(\n                    new ReplicaEffect.Persist(new JournalBatch(lastClosed, format, committed, open, startsSegment)));",
                     "lastClosed++;\n            List<DurableRecord> first = new ArrayList<>();\n"
                             + "            open.stream().filter(r -> r instanceof DurableRecord.Epochs).forEach(first::add);\n"
                             + "            if (!first.isEmpty() && first.size() < open.size()) {\n"
@@ -65,7 +65,7 @@ public final class Mutants {
                             + "                lastClosed++;\n"
                             + "                open.removeAll(first);\n"
                             + "            }\n"
-                            + "            effects.add(new ReplicaEffect.Persist(new JournalBatch(lastClosed, format, committed, open)));"),
+                            + "            effects.add(new ReplicaEffect.Persist(new JournalBatch(lastClosed, format, committed, open, startsSegment)));"),
             Mutant.of(
                     "joined epoch not written down",
                     "durable before message, replica invariant",
