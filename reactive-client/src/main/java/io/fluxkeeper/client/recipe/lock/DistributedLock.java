@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Children;
+import io.fluxkeeper.client.recipe.support.RecipeMeters;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ public final class DistributedLock {
     public Mono<Lease> acquire(FluxkeeperClient client) {
         return Mono.defer(() -> {
             requireSession(client);
-            return new Mono<>() {
+            Mono<Lease> acquired = new Mono<>() {
                 @Override
                 public void subscribe(CoreSubscriber<? super Lease> actual) {
                     Acquisition acquisition = new Acquisition(client, spec, actual);
@@ -87,6 +88,7 @@ public final class DistributedLock {
                     acquisition.start();
                 }
             };
+            return RecipeMeters.of(client).timeLockWait(spec.parts().get(0).path(), acquired);
         });
     }
 
