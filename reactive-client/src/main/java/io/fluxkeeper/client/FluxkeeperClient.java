@@ -56,15 +56,24 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     private final RootPath root;
     private final Codec codec;
 
+    /** Null unless this view belongs to a recipe. */
+    private final @Nullable RecipeWrites recipe;
+
     FluxkeeperClient(ClientSession session, RootPath root, Codec codec) {
-        this(session, null, root, codec);
+        this(session, null, root, codec, null);
     }
 
-    private FluxkeeperClient(ClientSession session, @Nullable SessionId boundSession, RootPath root, Codec codec) {
+    private FluxkeeperClient(
+            ClientSession session,
+            @Nullable SessionId boundSession,
+            RootPath root,
+            Codec codec,
+            @Nullable RecipeWrites recipe) {
         this.session = session;
         this.boundSession = boundSession;
         this.root = root;
         this.codec = codec;
+        this.recipe = recipe;
     }
 
     /** Returns a builder for a new client. */
@@ -82,7 +91,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      * this client.
      */
     public FluxkeeperClient withoutRoot() {
-        return new FluxkeeperClient(session, boundSession, RootPath.NONE, codec);
+        return new FluxkeeperClient(session, boundSession, RootPath.NONE, codec, recipe);
     }
 
     /**
@@ -125,7 +134,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     /** Returns protocol-level access, for tools. */
     @Override
     public RawClient raw() {
-        return new RawClient(this, session, boundSession, root);
+        return new RawClient(this, session, boundSession, root, recipe);
     }
 
     /** The codec for typed values; see {@link FluxkeeperClientBuilder#codec}. */
@@ -135,7 +144,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
 
     /** Returns a view of this client with another codec. Closing the view closes this client. */
     public FluxkeeperClient withCodec(Codec other) {
-        return new FluxkeeperClient(session, boundSession, root, other);
+        return new FluxkeeperClient(session, boundSession, root, other, recipe);
     }
 
     /**
@@ -314,7 +323,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      * @param opened the session id from {@link SessionEvent.Opened}
      */
     public FluxkeeperClient inSession(SessionId opened) {
-        return new FluxkeeperClient(session, opened, root, codec);
+        return new FluxkeeperClient(session, opened, root, codec, recipe);
     }
 
     /**
@@ -378,7 +387,20 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      */
     public <T> Mono<T> orStale(Freshness freshness, Function<FluxkeeperClient, Mono<T>> read) {
         return session.orStale(
-                freshness, either -> read.apply(new FluxkeeperClient(either, boundSession, root, codec)));
+                freshness, either -> read.apply(new FluxkeeperClient(either, boundSession, root, codec, null)));
+    }
+
+    /**
+     * Returns a view for the recipe at the path. The znodes that it creates at, below or above the path inherit their parent's
+     * ACL. A view that already belongs to an enclosing recipe keeps that one, since recipes are built from others. Not part of the API.
+     *
+     * @hidden
+     */
+    public FluxkeeperClient forRecipe(ZnodePath path) {
+        ZnodePath absolute = root.resolve(path);
+        return recipe != null && recipe.contains(absolute)
+                ? this
+                : new FluxkeeperClient(session, boundSession, root, codec, new RecipeWrites(this, session, absolute));
     }
 
     /**

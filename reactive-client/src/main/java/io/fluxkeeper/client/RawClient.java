@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
@@ -42,12 +43,19 @@ public final class RawClient {
     private final ClientSession session;
     private final @Nullable SessionId boundSession;
     private final RootPath root;
+    private final @Nullable RecipeWrites recipe;
 
-    RawClient(FluxkeeperClient client, ClientSession session, @Nullable SessionId boundSession, RootPath root) {
+    RawClient(
+            FluxkeeperClient client,
+            ClientSession session,
+            @Nullable SessionId boundSession,
+            RootPath root,
+            @Nullable RecipeWrites recipe) {
         this.client = client;
         this.session = session;
         this.boundSession = boundSession;
         this.root = root;
+        this.recipe = recipe;
     }
 
     /**
@@ -123,18 +131,24 @@ public final class RawClient {
                 throw new IllegalArgumentException(
                         "an ephemeral znode needs a session, but this client was built withoutSession()");
             }
-            return session.write(
-                    Routes.ZNODE_CREATE,
-                    boundSession,
-                    stamp -> new ClientRequest.Create(
-                            create.path(),
-                            NullableBytes.of(create.data()),
-                            create.mode(),
-                            create.acl(),
-                            create.ttl(),
-                            create.options(),
-                            stamp));
+            return recipe == null
+                    ? sendCreate(create)
+                    : recipe.send(List.of(create), one -> sendCreate((Operation.Create) one.get(0)));
         });
+    }
+
+    private Mono<ServerReply.Created> sendCreate(Operation.Create create) {
+        return session.write(
+                Routes.ZNODE_CREATE,
+                boundSession,
+                stamp -> new ClientRequest.Create(
+                        create.path(),
+                        NullableBytes.of(create.data()),
+                        create.mode(),
+                        create.acl(),
+                        create.ttl(),
+                        create.options(),
+                        stamp));
     }
 
     /** Reads a znode's data and stat. Fails with {@link NoNodeException} if it does not exist. */
@@ -285,7 +299,7 @@ public final class RawClient {
     }
 
     Mono<Stat> put(ZnodePath path, byte @Nullable [] data) {
-        return root.checked(() -> new Upsert(client.withoutRoot(), root.resolve(path), data).run(session));
+        return root.checked(() -> new Upsert(client.withoutRoot(), root.resolve(path), data).run(session, recipe));
     }
 
     private Mono<ServerReply.DataSet> set(Operation.SetData set) {
@@ -463,8 +477,12 @@ public final class RawClient {
                         + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
             }
             new ClientRequest.Multi(all, ClientSession.ANY_STAMP); // validates before the write gets its cxid
-            return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
+            return recipe == null ? sendMulti(all) : recipe.send(all, this::sendMulti);
         });
+    }
+
+    private Mono<ServerReply.MultiDone> sendMulti(List<Operation> all) {
+        return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
     }
 
     /** Applies {@code then} if all conditions hold, and {@code otherwise} if not. */
@@ -476,11 +494,21 @@ public final class RawClient {
                     RootPrefixer.operations(root, then),
                     RootPrefixer.operations(root, otherwise),
                     numbered ? ClientSession.ANY_STAMP : null);
-            return session.write(
-                    Routes.ZNODE_WHEN,
-                    boundSession,
-                    stamp -> new ClientRequest.When(valid.when(), valid.then(), valid.otherwise(), stamp));
+            if (recipe == null) {
+                return sendWhen(valid.when(), valid.then(), valid.otherwise());
+            }
+            int split = valid.then().size();
+            return recipe.send(
+                    Stream.concat(valid.then().stream(), valid.otherwise().stream())
+                            .toList(),
+                    both -> sendWhen(valid.when(), both.subList(0, split), both.subList(split, both.size())));
         });
+    }
+
+    private Mono<ServerReply.Chosen> sendWhen(
+            List<Condition> conditions, List<Operation> then, List<Operation> otherwise) {
+        return session.write(
+                Routes.ZNODE_WHEN, boundSession, stamp -> new ClientRequest.When(conditions, then, otherwise, stamp));
     }
 
     /**

@@ -59,7 +59,8 @@ final class Upsert {
         this.creation = CreateSpec.of(path.value()).data(data);
     }
 
-    Mono<Stat> run(ClientSession session) {
+    /** @param recipe null outside a recipe. A recipe cannot use the {@code put} operation, which creates open znodes */
+    Mono<Stat> run(ClientSession session, @Nullable RecipeWrites recipe) {
         if (path.isRoot()) {
             return set();
         }
@@ -75,12 +76,18 @@ final class Upsert {
                             accepted.bytes = 0;
                             return separately();
                         }));
-        boolean eligible = !SYSTEM.contains(path) && path.value().length() <= RecipeOperation.PATH_CHARACTERS_MAX;
+        boolean eligible = recipe == null
+                && !SYSTEM.contains(path)
+                && path.value().length() <= RecipeOperation.PATH_CHARACTERS_MAX;
         Fallback fallback = Fallback.of(client);
         return Mono.defer(() -> eligible && !fallback.isNeeded()
                         ? session.inOrder(path, () -> accepted.operation, asOperation(accepted, fallback, older))
                         : session.inOrder(
-                                path, () -> length <= CONDITIONAL_BYTES_MAX && bytes <= accepted.bytes, older))
+                                path,
+                                () -> (recipe == null || recipe.expectsOneWrite())
+                                        && length <= CONDITIONAL_BYTES_MAX
+                                        && bytes <= accepted.bytes,
+                                older))
                 .onErrorMap(RefusedException.class, Upsert::withoutBranch);
     }
 

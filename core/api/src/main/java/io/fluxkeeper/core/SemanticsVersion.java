@@ -117,6 +117,9 @@ public final class SemanticsVersion {
     /** Adds the undo log, its settings, the operation that purges it, and the condition {@code unchanged}. */
     public static final int UNDO = 7;
 
+    /** From this version on, the znodes of recipes inherit their parent's ACL, and a create can ask for the same. */
+    public static final int INHERITED_ACLS = 8;
+
     /** From this version on, a placeholder may stand in for a block of the change log or the undo log that has no intact copy. */
     public static final int BLOCK_PLACEHOLDERS = 8;
 

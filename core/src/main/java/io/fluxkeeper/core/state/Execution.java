@@ -254,6 +254,10 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         return sessions.settings().semanticsVersion() >= SemanticsVersion.RECIPES;
     }
 
+    private boolean inheritsAcls() {
+        return sessions.settings().semanticsVersion() >= SemanticsVersion.INHERITED_ACLS;
+    }
+
     private TreePlan planOf(@Nullable WriteStamp stamp) {
         return planFor(stamp == null ? SessionId.NONE : stamp.session());
     }
@@ -262,7 +266,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
                 .withBlobs(values)
                 .boundingDeletedData(undo.isEnabled())
-                .pruningLocks(hasRecipes());
+                .pruningLocks(hasRecipes())
+                .inheritingAcls(inheritsAcls());
         return sessions.settings().semanticsVersion() >= SemanticsVersion.QUOTAS ? plan.withinQuotas() : plan;
     }
 
@@ -344,7 +349,9 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     }
 
     private Outcome ended(SessionId session, @Nullable WriteStamp recordUnder) {
-        TreePlan plan = tree.plan(zxid, timeMillis, session, 0).pruningLocks(hasRecipes());
+        TreePlan plan = tree.plan(zxid, timeMillis, session, 0)
+                .pruningLocks(hasRecipes())
+                .inheritingAcls(inheritsAcls());
         plan.deleteEphemerals();
         return new Outcome(new ServerReply.SessionClosed(zxid), plan, recordUnder, null, session, null, null);
     }

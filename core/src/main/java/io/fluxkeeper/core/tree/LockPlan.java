@@ -102,19 +102,15 @@ final class LockPlan {
      * Whether this is a temporary directory whose children are all ephemeral, and which never had any others. It then
      * lives no longer than its lock nodes, and the undo log has nothing to restore in it.
      */
-    static boolean holdsOnlyItsLock(ZnodeEntry entry) {
+    static boolean holdsOnlyItsLock(TreePlan plan, ZnodeEntry entry) {
         Znode znode = entry.znode;
-        return entry.ephemeralChildren != 0
-                && entry.ephemeralChildren == znode.creates()
-                && znode.acl() == null
-                && LockDirectory.isTemporary(znode.stat());
+        return entry.ephemeralChildren != 0 && entry.ephemeralChildren == znode.creates() && plan.isTemporary(znode);
     }
 
-    private static boolean isUnused(Znode znode) {
+    private boolean isUnused(Znode znode) {
         return znode.numChildren() == 0
                 && znode.creates() != 0
                 && znode.ephemeralOwner == 0
-                && znode.acl() == null
-                && LockDirectory.isTemporary(znode.stat());
+                && steps.plan().isTemporary(znode);
     }
 }

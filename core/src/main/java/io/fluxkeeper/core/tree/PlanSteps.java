@@ -114,16 +114,18 @@ record PlanSteps(TreePlan plan, ZnodeTree tree, WriteAuthorizer access, Zxid zxi
         String parentPath = ZnodeTree.parentOf(path.value());
         Znode parent = checkedParent(parentPath, path, znode);
         requireQuota(path, 1, znode.dataLength());
-        return plan.insert(path, plan.toBlobIfLarge(path.value(), znode), znode.data(), parentPath, parent);
+        Znode stored = plan.toBlobIfLarge(path.value(), plan.withInheritedAcl(path, znode, parent));
+        return plan.insert(path, stored, znode.data(), parentPath, parent);
     }
 
     /** Creates a znode regardless of quotas, with data that is not from this log entry. */
     OperationResult.Created insert(ZnodePath path, Znode znode) {
         String parentPath = ZnodeTree.parentOf(path.value());
-        return plan.insert(path, znode, null, parentPath, checkedParent(parentPath, path, znode));
+        Znode parent = checkedParent(parentPath, path, znode);
+        return plan.insert(path, plan.withInheritedAcl(path, znode, parent), null, parentPath, parent);
     }
 
-    /** Creates a znode regardless of quotas and ACLs. The path must be free, and its parent must be persistent. */
+    /** Creates a znode regardless of quotas and ACLs, and without inheriting an ACL. The path must be free, and its parent must be persistent. */
     void insertUnchecked(ZnodePath path, Znode znode) {
         ZnodePath parent = Objects.requireNonNull(path.parent());
         plan.insert(path, znode, null, parent.value(), existing(parent));

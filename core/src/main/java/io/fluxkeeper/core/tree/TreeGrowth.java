@@ -38,6 +38,9 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
      */
     private boolean afterCreate;
 
+    /** Whether the current create stands for a znode of a recipe operation, which inherits its ACL. */
+    private boolean inRecipe;
+
     /** The missing parents that this write creates. */
     private final Set<String> parents = new HashSet<>(0);
 
@@ -103,14 +106,15 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         String path = create.path();
         boolean ephemeral = create.mode().isEphemeral();
         afterCreate = true;
-        long overhead = ZnodeHeap.overhead(path, create.acl(), ephemeral, 0);
+        List<Acl> acl = inRecipe || InheritedAcls.isRequestedBy(create) ? inheritedAcl(create) : create.acl();
+        long overhead = ZnodeHeap.overhead(path, acl, ephemeral, 0);
         boolean indexed = ephemeral || create.mode() == CreateMode.CONTAINER || create.ttl() != null;
-        long bytes = ZnodeHeap.bytesWithoutData(path, create.acl(), indexed, ephemeral)
+        long bytes = ZnodeHeap.bytesWithoutData(path, acl, indexed, ephemeral)
                 + dataBytes(path, create.data(), valuesInJournal)
-                + tree.heapGrowthForAcl(create.acl());
+                + tree.heapGrowthForAcl(acl);
         long excess = ZnodeHeap.excess(overhead);
         if (!ephemeral || create.has(CreateOption.PARENTS)) {
-            perEphemeralChild = Math.max(perEphemeralChild, ZnodeHeap.perEphemeralChild(create.acl()));
+            perEphemeralChild = Math.max(perEphemeralChild, ZnodeHeap.perEphemeralChild(acl));
         }
         if (ephemeral) {
             ephemerals++;
@@ -129,7 +133,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         int znodes = 1;
         bytes += ZnodeHeap.keyBytes(path);
         if (create.has(CreateOption.PARENTS)) {
-            long ofAcl = ZnodeHeap.overhead("", create.acl(), false, 0);
+            long ofAcl = ZnodeHeap.overhead("", acl, false, 0);
             for (String at = ZnodeTree.parentOf(path); isNewParent(at); at = ZnodeTree.parentOf(at)) {
                 long ofParent = ofAcl + ZnodeHeap.overhead(at, null, false, 0);
                 bytes += ZnodeHeap.keyBytes(at) + ZnodeHeap.RECORD_BYTES + ZnodeHeap.excess(ofParent);
@@ -179,7 +183,25 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     @Override
     public Boolean onRecipe(ZnodeTree unused, RecipeOperation operation) {
         int before = parts.size();
-        return add(RecipeGrowth.of(operation, tree)).parts.size() > before;
+        inRecipe = !(operation instanceof RecipeOperation.Put);
+        add(RecipeGrowth.of(operation, tree));
+        inRecipe = false;
+        return parts.size() > before;
+    }
+
+    private @Nullable List<Acl> inheritedAcl(Operation.Create create) {
+        String at = create.path();
+        for (int missing = 0; tree.hasAcls() && missing <= TreePlan.PARENTS_MAX; missing++) {
+            at = ZnodeTree.parentOf(at);
+            Znode ancestor = tree.get(at);
+            if (ancestor != null) {
+                return InheritedAcls.of(
+                        ancestor.acl(),
+                        create.has(CreateOption.CREATORS_ACL),
+                        create.mode().isEphemeral());
+            }
+        }
+        return null;
     }
 
     private boolean addPart(Operation operation, long bytes, int znodes, long excess) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.layout.LockDirectory;
 import io.fluxkeeper.core.layout.LockNodeName;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -68,7 +69,7 @@ public final class TreePlan {
         public @Nullable Refused onRecipe(TreePlan plan, RecipeOperation operation) {
             return operation instanceof RecipeOperation.Put put
                     ? put.resolved(plan.get(put.target()) != null).handledBy(this, plan)
-                    : plan.recipes().plan(operation);
+                    : plan.recipeAt(operation.path()).plan(operation);
         }
     };
 
@@ -106,6 +107,12 @@ public final class TreePlan {
 
     /** Whether a lock's directory goes with its last node; see {@link LockPlan#prune}. */
     private boolean prunesLocks;
+
+    /** Whether the znodes that recipe operations create inherit their parent's ACL. */
+    private boolean inheritsAcls;
+
+    /** The path of the recipe operation that is being planned. */
+    private ZnodePath recipePath = ZnodePath.ROOT;
 
     /** Whether {@link SubtreeDeletion} also limits the size of the deleted data. */
     private boolean boundsDeletedData;
@@ -195,6 +202,29 @@ public final class TreePlan {
         return this;
     }
 
+    /** Makes the znodes of recipe operations inherit their parent's ACL. */
+    public TreePlan inheritingAcls(boolean enabled) {
+        inheritsAcls = enabled;
+        return this;
+    }
+
+    /** Returns a recipe's new znode with the ACL that it inherits, unless it already has one. */
+    Znode withInheritedAcl(ZnodePath path, Znode znode, Znode parent) {
+        return !inheritsAcls || parent.acl() == null || znode.acl() != null
+                ? znode
+                : znode.withInitialAcl(InheritedAcls.of(parent.acl(), path.contains(recipePath), znode.isEphemeral()));
+    }
+
+    /** Whether a lock created this directory, and nobody has changed it since. */
+    boolean isTemporary(Znode directory) {
+        return (inheritsAcls || directory.acl() == null) && LockDirectory.isTemporary(directory.stat());
+    }
+
+    private RecipePlan recipeAt(ZnodePath path) {
+        recipePath = path;
+        return recipes();
+    }
+
     private RecipePlan recipes() {
         if (recipes == null) {
             recipes = new RecipePlan(new PlanSteps(this, tree, access, zxid, timeMillis, session));
@@ -208,7 +238,7 @@ public final class TreePlan {
      * @return the rejection, or null on success
      */
     public @Nullable Refused claim(ZnodePath queue, Zxid consumer, int count) {
-        return recipes().claim(queue, consumer, count);
+        return recipeAt(queue).claim(queue, consumer, count);
     }
 
     /** See {@link WriteAuthorizer#denied}. */
@@ -329,7 +359,7 @@ public final class TreePlan {
     public void reportReplaced(Replacements visitor) {
         for (int i = 0; i < planned.size(); i++) {
             Planned slot = planned.get(i);
-            if (slot.entry != null && (slot.after != null || !LockPlan.holdsOnlyItsLock(slot.entry))) {
+            if (slot.entry != null && (slot.after != null || !LockPlan.holdsOnlyItsLock(this, slot.entry))) {
                 visitor.replaced(slot.path, slot.entry.znode, slot.after);
             }
         }
@@ -381,9 +411,9 @@ public final class TreePlan {
         if (refused != null) {
             return refused;
         }
+        List<Acl> acl = InheritedAcls.of(create, parent, ephemeral);
         Znode znode = toBlobIfLarge(
-                path,
-                Znode.created(create.data(), create.acl(), zxid, timeMillis, create.mode(), create.ttl(), session));
+                path, Znode.created(create.data(), acl, zxid, timeMillis, create.mode(), create.ttl(), session));
         results.add(insert(new ZnodePath(path), znode, create.data(), parentPath, parent));
         return null;
     }
@@ -444,8 +474,8 @@ public final class TreePlan {
             if (refused != null) {
                 return refused;
             }
-            Znode znode =
-                    Znode.created(null, create.acl(), zxid, timeMillis, CreateMode.PERSISTENT, null, SessionId.NONE);
+            List<Acl> acl = InheritedAcls.of(create, parent, false);
+            Znode znode = Znode.created(null, acl, zxid, timeMillis, CreateMode.PERSISTENT, null, SessionId.NONE);
             put(above, parent.withChildCreated(zxid));
             put(path, znode);
             changed(ChangeType.CREATED, new ZnodePath(path), znode.stat(), znode, null, parent.acl());

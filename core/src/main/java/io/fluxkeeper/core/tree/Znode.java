@@ -188,6 +188,23 @@ public final class Znode {
                 held, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, ephemeralOwner);
     }
 
+    /** Returns a copy of a new znode with another ACL, and the same ACL version. */
+    Znode withInitialAcl(@Nullable List<Acl> initial) {
+        return new Znode(
+                data,
+                initial,
+                czxid,
+                mzxid,
+                pzxid,
+                ctime,
+                mtime,
+                version,
+                creates,
+                aversion,
+                numChildren,
+                ephemeralOwner);
+    }
+
     /** Returns a copy with a new ACL and the next ACL version. {@code mzxid} does not change. */
     Znode withAcl(@Nullable List<Acl> newAcl) {
         int next = aversion == Integer.MAX_VALUE ? 0 : aversion + 1;

@@ -80,6 +80,13 @@ final class AccessRows {
                 creates,
                 NONE,
                 s -> create(s.znode, CreateMode.PERSISTENT_SEQUENTIAL, Set.of(CreateOption.LONG_SEQUENCE)));
+        for (CreateOption option : List.of(CreateOption.INHERIT_ACL, CreateOption.CREATORS_ACL)) {
+            write(
+                    "create with " + option,
+                    creates,
+                    NONE,
+                    s -> create(s.parent.child("new"), CreateMode.PERSISTENT, Set.of(option)));
+        }
         row("create or get", creates, READS, s -> {
             ServerReply reply = s.ask(create(s.znode, CreateMode.PERSISTENT, Set.of(CreateOption.OR_GET)));
             return !(reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.NODE_EXISTS)

@@ -148,7 +148,7 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
         require(Acl.DELETE, queue.ready());
         require(Acl.CREATE, queue.claims());
         if (!exists(queue.consumers())) {
-            insert(queue.consumers(), persistent(null, row(queue.claims()).acl));
+            insert(queue.consumers(), persistent(null, row(queue.claims()).acl), false);
         }
         ZnodePath consumer = queue.consumers().child(QueueLayout.consumerName(zxid));
         boolean isNeeded = children(queue.consumers()).isEmpty() && count(queue.ready()) + count(queue.delayed()) > 0;
@@ -329,9 +329,16 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
     }
 
     private OperationResult insert(ZnodePath path, NaiveTree.Row row) {
+        return insert(path, row, true);
+    }
+
+    private OperationResult insert(ZnodePath path, NaiveTree.Row row, boolean inherits) {
         row(path.parent()).creates++;
         row(path.parent()).pzxid = zxid.value();
         tree.rows.put(path.value(), row);
+        if (inherits) {
+            tree.inheritInRecipe(path);
+        }
         tree.happened(ChangeType.CREATED, path.value(), row);
         return new OperationResult.Created(path, tree.stat(path.value()));
     }

@@ -47,6 +47,11 @@ public final class NaiveTree {
 
     NaiveAccess access = NaiveAccess.ALL;
 
+    /** Whether the znodes of recipe operations inherit ACLs, as they do from semantics version 8 on. */
+    public boolean inheritsAcls = true;
+
+    private ZnodePath recipePath = ZnodePath.ROOT;
+
     /**
      * One change.
      *
@@ -154,6 +159,7 @@ public final class NaiveTree {
         TreeMap<String, Row> before = copyOfRows();
         begin();
         access = NaiveAccess.ALL;
+        recipePath = claim.queue();
         Refusal refused = new NaiveRecipes(
                         this, zxid, timeMillis, claim.session().value(), max)
                 .claim(QueueLayout.of(claim.queue()), claim.consumer(), claim.count());
@@ -225,7 +231,7 @@ public final class NaiveTree {
     /** Deletes a lock's directory and its ancestors, as far as a lock created them and they are unused. */
     void pruneLock(ZnodePath directory, Zxid zxid) {
         Row row = get(directory.value());
-        boolean plain = row.acl == null && !row.container && row.ttl == 0;
+        boolean plain = (inheritsAcls || row.acl == null) && !row.container && row.ttl == 0;
         if (plain
                 && row.creates > 0
                 && children(directory.value()).isEmpty()
@@ -315,6 +321,7 @@ public final class NaiveTree {
         } else if (operation instanceof RecipeOperation.Put put) {
             return execute(put.resolved(rows.containsKey(put.target())), place, zxid, timeMillis, session, max);
         } else if (operation instanceof RecipeOperation recipe) {
+            recipePath = recipe.path();
             return new NaiveRecipes(this, new Zxid(zxid), timeMillis, session, max).execute(recipe);
         }
         String path = operation.target();
@@ -558,6 +565,7 @@ public final class NaiveTree {
         parent.creates++;
         parent.pzxid = zxid;
         rows.put(path, created(create, zxid, timeMillis, session));
+        inherit(create, path);
         results.add(new OperationResult.Created(ZnodePath.of(path), stat(path)));
         happened(ChangeType.CREATED, path, get(path));
         return null;
@@ -583,8 +591,38 @@ public final class NaiveTree {
         get(parentPath).pzxid = zxid;
         Operation.Create plain = new Operation.Create(last, null, CreateMode.PERSISTENT, create.acl());
         rows.put(last, created(plain, zxid, timeMillis, 0));
+        inherit(create, last);
         happened(ChangeType.CREATED, last, get(last));
         return null;
+    }
+
+    private void inherit(Operation.Create create, String path) {
+        boolean top = create.has(CreateOption.CREATORS_ACL);
+        if ((top || create.has(CreateOption.INHERIT_ACL)) && !path.startsWith("/zookeeper/")) {
+            inherit(path, top);
+        }
+    }
+
+    void inheritInRecipe(ZnodePath path) {
+        if (inheritsAcls) {
+            inherit(path.value(), path.value().length() <= recipePath.value().length());
+        }
+    }
+
+    private void inherit(String path, boolean top) {
+        Row row = get(path);
+        List<Acl> above = get(parentOf(path)).acl;
+        if (row.acl != null || above == null) {
+            return;
+        }
+        List<Acl> acl = new ArrayList<>();
+        for (Acl entry : above) {
+            int had = entry.permissions();
+            boolean creates = (had & Acl.CREATE) != 0;
+            boolean writes = creates && (row.owner != 0 || (had & Acl.DELETE) != 0);
+            acl.add(new Acl(creates && top ? Acl.ALL : writes ? had | Acl.WRITE : had, entry.identity()));
+        }
+        row.acl = acl.contains(Acl.OPEN) ? null : acl;
     }
 
     static Row created(Operation.Create create, long zxid, long timeMillis, long session) {

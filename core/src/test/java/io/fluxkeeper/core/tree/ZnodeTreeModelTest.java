@@ -139,7 +139,7 @@ class ZnodeTreeModelTest {
     }
 
     private void execute(List<Operation> operations, Zxid zxid, long timeMillis, SessionId session) {
-        TreePlan plan = tree.plan(zxid, timeMillis, session, EPHEMERALS_MAX);
+        TreePlan plan = tree.plan(zxid, timeMillis, session, EPHEMERALS_MAX).inheritingAcls(true);
         Refused refused = plan.execute(operations, operations.size() > 1);
         ErrorCode expected = model.execute(operations, zxid, timeMillis, session, EPHEMERALS_MAX);
         assertThat(refused == null ? null : refused.code()).as("%s", operations).isEqualTo(expected);
@@ -280,6 +280,9 @@ class ZnodeTreeModelTest {
         }
         if (random.nextInt(4) == 0) {
             options.add(sequential ? CreateOption.LONG_SEQUENCE : CreateOption.OR_GET);
+        }
+        if (random.nextInt(4) == 0) {
+            options.add(random.nextBoolean() ? CreateOption.INHERIT_ACL : CreateOption.CREATORS_ACL);
         }
         String name = sequential
                 ? path.equals("/") || random.nextBoolean() ? path : path + "/"

@@ -19,7 +19,9 @@ final class CreateOptions {
     private static final int PARENTS = 1;
     private static final int OR_GET = 2;
     private static final int LONG_SEQUENCE = 4;
-    private static final int ALL = PARENTS | OR_GET | LONG_SEQUENCE;
+    private static final int INHERIT_ACL = 8;
+    private static final int CREATORS_ACL = 16;
+    private static final int ALL = PARENTS | OR_GET | LONG_SEQUENCE | INHERIT_ACL | CREATORS_ACL;
 
     private CreateOptions() {}
 
@@ -51,7 +53,9 @@ final class CreateOptions {
         }
         return (options.contains(CreateOption.PARENTS) ? PARENTS : 0)
                 | (options.contains(CreateOption.OR_GET) ? OR_GET : 0)
-                | (options.contains(CreateOption.LONG_SEQUENCE) ? LONG_SEQUENCE : 0);
+                | (options.contains(CreateOption.LONG_SEQUENCE) ? LONG_SEQUENCE : 0)
+                | (options.contains(CreateOption.INHERIT_ACL) ? INHERIT_ACL : 0)
+                | (options.contains(CreateOption.CREATORS_ACL) ? CREATORS_ACL : 0);
     }
 
     static Set<CreateOption> ofByte(int options) {
@@ -67,6 +71,12 @@ final class CreateOptions {
         }
         if ((options & LONG_SEQUENCE) != 0) {
             set.add(CreateOption.LONG_SEQUENCE);
+        }
+        if ((options & INHERIT_ACL) != 0) {
+            set.add(CreateOption.INHERIT_ACL);
+        }
+        if ((options & CREATORS_ACL) != 0) {
+            set.add(CreateOption.CREATORS_ACL);
         }
         return set;
     }

@@ -12,5 +12,15 @@ public enum CreateOption {
      * Uses a 23-digit sequence number, made of the zxid and the operation's index in the transaction. It is unique in
      * the whole tree and always increases, even if the parent is deleted and recreated.
      */
-    LONG_SEQUENCE
+    LONG_SEQUENCE,
+
+    /**
+     * Unless an ACL is given, copies the parent's ACL. An entry that may create and delete children also gets WRITE, since it
+     * could replace the znode anyway. For an ephemeral znode, CREATE is enough, so that its owner can update it. Requires
+     * {@link io.fluxkeeper.core.SemanticsVersion#INHERITED_ACLS}.
+     */
+    INHERIT_ACL,
+
+    /** Like {@link #INHERIT_ACL}, but an entry that may create children gets all permissions. This suits the top of a new subtree. */
+    CREATORS_ACL
 }

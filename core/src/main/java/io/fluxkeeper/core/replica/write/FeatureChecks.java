@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationKind;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
     public @Nullable String onCreate(Integer version, Operation.Create create) {
         if (create.ttl() != null && version < SemanticsVersion.TTL) {
             return check("a TTL", SemanticsVersion.TTL, version);
+        }
+        if (create.has(CreateOption.INHERIT_ACL) || create.has(CreateOption.CREATORS_ACL)) {
+            return check("inheriting an ACL", SemanticsVersion.INHERITED_ACLS, version);
         }
         if (create.options() != null) {
             return check("using a create option", SemanticsVersion.CREATE_OPTIONS, version);

@@ -122,6 +122,7 @@ public final class Model {
     public Model(int semanticsVersion, boolean enforced) {
         this.enforced = enforced;
         version = semanticsVersion;
+        tree.inheritsAcls = version >= 8;
         lastWithoutHistory = saysHistory() ? Zxid.ZERO : null;
         tree.rows.keySet().forEach(path -> remember(Zxid.ZERO, path));
     }
@@ -291,6 +292,7 @@ public final class Model {
         ephemeralsMax = allowed ? (int) wanted : ephemeralsMax;
         enforced = allowed ? changes.getOrDefault("enforceAcls", enforced ? 1L : 0L) == 1 : enforced;
         version = allowed ? changes.getOrDefault("semanticsVersion", version) : version;
+        tree.inheritsAcls = version >= 8;
         lastWithoutHistory = lastWithoutHistory == null && saysHistory() ? last : lastWithoutHistory;
         return allowed;
     }

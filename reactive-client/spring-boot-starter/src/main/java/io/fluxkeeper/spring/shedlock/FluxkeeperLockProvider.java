@@ -30,7 +30,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
 
     /** @param path the parent znode of the locks, which is created on demand */
     public FluxkeeperLockProvider(FluxkeeperClient client, String path) {
-        this.client = client;
+        this.client = client.forRecipe(ZnodePath.of(path));
         this.prefix = ZnodePath.of(path).equals(ZnodePath.ROOT) ? path : path + "/";
     }
 

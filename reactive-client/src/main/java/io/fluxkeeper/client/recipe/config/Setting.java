@@ -158,7 +158,9 @@ public final class Setting<T> {
 
     /** Replaces the value unconditionally, creating the znode and its parents if needed. */
     public Mono<Void> set(FluxkeeperClient client, T value) {
-        return Mono.defer(() -> client.at(path.value()).put(codec(client).write(value)))
+        return Mono.defer(() -> client.forRecipe(path)
+                        .at(path.value())
+                        .put(codec(client).write(value)))
                 .then();
     }
 
@@ -180,7 +182,8 @@ public final class Setting<T> {
                 })
                 .switchIfEmpty(Mono.defer(() -> {
                     T changed = change.apply(initial);
-                    return create(client, document.write(changed)).thenReturn(changed);
+                    return create(client.forRecipe(path), document.write(changed))
+                            .thenReturn(changed);
                 }))
                 .retryWhen(retryOnConflict());
     }

@@ -18,7 +18,8 @@ final class LockDirectories {
     private LockDirectories() {}
 
     /** Creates the directory and its missing parents. A top-level parent, such as {@code /locks}, is permanent. */
-    static Mono<Stat> ensure(FluxkeeperClient client, ZnodePath directory) {
+    static Mono<Stat> ensure(FluxkeeperClient session, ZnodePath directory) {
+        FluxkeeperClient client = session.forRecipe(directory);
         return Directories.ensure(
                 client,
                 directory,

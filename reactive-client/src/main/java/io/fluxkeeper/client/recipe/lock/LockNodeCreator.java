@@ -4,6 +4,7 @@ import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.OutcomeUnknownException;
+import io.fluxkeeper.client.RawClient;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.OwnerData;
 import io.fluxkeeper.core.Zxid;
@@ -115,12 +116,14 @@ final class LockNodeCreator {
      * holder's fenced writes would then succeed again.
      */
     private Mono<LockNodes> createInSameDirectories(List<Operation> creations) {
-        Mono<LockNodes> unchecked = session.raw().multi(creations).map(done -> taken(done.results(), done.zxid()));
+        // The nodes may belong to several locks, whose directories all exist.
+        RawClient inheriting = session.forRecipe(ZnodePath.ROOT).raw();
+        Mono<LockNodes> unchecked = inheriting.multi(creations).map(done -> taken(done.results(), done.zxid()));
         Mono<LockNodes> restart = Mono.error(() -> new WaitQueue.LockNodeGoneException(spec.toString()));
         List<Condition> same = sameDirectoryConditions();
         return same.isEmpty()
                 ? unchecked
-                : session.raw()
+                : inheriting
                         .when(same, creations, List.of())
                         .filter(ServerReply.Chosen::held)
                         .map(done -> taken(done.results(), done.zxid()))

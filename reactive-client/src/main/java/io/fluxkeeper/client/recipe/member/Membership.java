@@ -61,8 +61,8 @@ public final class Membership implements AutoCloseable {
     private record AcceptedData(byte @Nullable [] data) {}
 
     private Membership(FluxkeeperClient client, ZnodePath path, byte @Nullable [] data) {
-        this.client = client;
         this.path = path;
+        this.client = client.forRecipe(parent());
         this.data = data;
     }
 

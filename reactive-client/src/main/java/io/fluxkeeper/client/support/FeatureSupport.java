@@ -1,0 +1,49 @@
+package io.fluxkeeper.client.support;
+
+import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Schedulers;
+
+/** What a client has learned by trying a feature that older ensembles reject. Each feature has a subclass, as an attachment. Thread-safe. */
+public abstract class FeatureSupport {
+    /** How long the client assumes that an ensemble still lacks the feature. */
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
+
+    private volatile boolean confirmed;
+    private volatile @Nullable Long rejectedNanos;
+
+    protected FeatureSupport() {}
+
+    /** Whether the failure may mean that the peer or the semantics version is too old for a request. */
+    public static boolean isRejection(Throwable failure) {
+        return failure instanceof BadRequestException rejected
+                && rejected.code() != ErrorCode.TOO_LARGE
+                && rejected.code() != ErrorCode.REPLY_TOO_LARGE
+                && rejected.code() != ErrorCode.BAD_ARGUMENTS;
+    }
+
+    public boolean isConfirmed() {
+        return confirmed;
+    }
+
+    public boolean isMissing() {
+        Long rejected = rejectedNanos;
+        return rejected != null && now() - rejected < RECHECK_INTERVAL.toNanos();
+    }
+
+    public void confirm() {
+        confirmed = true;
+    }
+
+    public void markMissing() {
+        confirmed = false;
+        rejectedNanos = now();
+    }
+
+    private static long now() {
+        return Schedulers.parallel().now(TimeUnit.NANOSECONDS);
+    }
+}
