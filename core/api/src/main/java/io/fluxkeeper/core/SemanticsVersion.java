@@ -120,6 +120,9 @@ public final class SemanticsVersion {
     /** From this version on, the znodes of recipes inherit their parent's ACL, and a create can ask for the same. */
     public static final int INHERITED_ACLS = 8;
 
+    /** Adds the lock request that is rejected instead of waiting. */
+    public static final int TRY_LOCK = 8;
+
     /** From this version on, a placeholder may stand in for a block of the change log or the undo log that has no intact copy. */
     public static final int BLOCK_PLACEHOLDERS = 8;
 

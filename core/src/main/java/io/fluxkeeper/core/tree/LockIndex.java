@@ -82,9 +82,9 @@ public final class LockIndex {
         }
 
         /** Whether the permits and their predecessors together stay within the limit of each of them. */
-        boolean hasPermits(RecipeRequest.Target lock, int number) {
+        boolean hasPermits(RecipeRequest.Target lock, int number, int contenders) {
             int limit = lock.permitsMax();
-            if (nodes <= Math.min(limit, permitLimitMin)) {
+            if (contenders <= Math.min(limit, permitLimitMin)) {
                 return true;
             }
             long first = (long) number + Integer.MIN_VALUE;
@@ -181,10 +181,21 @@ public final class LockIndex {
     public boolean isGranted(RecipeRequest.Target lock, int number) {
         Directory directory =
                 Invariant.present(directories.get(lock.path().value()), "%s has no lock nodes", lock.path());
+        return isGranted(directory, lock, number, directory.nodes);
+    }
+
+    /** Whether a new contender, whose first node gets this number, would hold the lock at once. */
+    boolean isFree(RecipeRequest.Target lock, int number) {
+        Directory directory = directories.get(lock.path().value());
+        return directory == null || isGranted(directory, lock, number, directory.nodes + lock.permits());
+    }
+
+    /** @param nodes the number of lock nodes, including those of this contender */
+    private static boolean isGranted(Directory directory, RecipeRequest.Target lock, int number, int nodes) {
         if (lock.kind() == LockKind.PERMIT) {
-            return directory.hasPermits(lock, number);
+            return directory.hasPermits(lock, number, nodes);
         }
-        if (directory.nodes == 1) {
+        if (nodes == 1) {
             return true;
         }
         int ahead = directory.countBefore(Section.UNSHARED, number, 1);

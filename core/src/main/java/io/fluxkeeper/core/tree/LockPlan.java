@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashSet;
@@ -33,6 +34,9 @@ final class LockPlan {
         Znode empty = steps.persistent(null, null);
         steps.ensure(path, missing -> LockDirectory.startsTemporary(missing, path) ? steps.touched(empty) : empty);
         Zxid directory = new Zxid(steps.require(Acl.READ, path).czxid); // a grant reveals the other contenders
+        if (lock.noWait()) {
+            requireFree(lock);
+        }
         boolean permit = lock.kind() == LockKind.PERMIT;
         boolean twins = steps.tree().locks().needsTwins(path, lock.kind());
         // An older client that waits for permits watches only its predecessor while that has version 0.
@@ -48,6 +52,17 @@ final class LockPlan {
             LockNodeName.twinPrefixes(directory, lock.kind()).forEach(twin -> append(path, twin, node));
         }
         return first;
+    }
+
+    /** A rejected caller leaves no node, so it cannot cause the rejection of the next one. */
+    private void requireFree(RecipeOperation.Lock lock) {
+        steps.require(Acl.CREATE, lock.path());
+        Znode directory = steps.tree().get(lock.target());
+        RecipeRequest.Target wanted =
+                new RecipeRequest.Target(lock.path(), lock.kind(), lock.permits(), lock.permitsMax());
+        if (directory != null && !steps.tree().locks().isFree(wanted, directory.creates())) {
+            throw steps.reject(ErrorCode.NOT_EMPTY, lock.path(), "the lock on " + lock.path() + " is already held");
+        }
     }
 
     private OperationResult append(ZnodePath lock, String prefix, Znode node) {

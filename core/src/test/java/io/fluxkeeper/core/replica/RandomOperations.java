@@ -104,7 +104,12 @@ final class RandomOperations {
         return switch (random.nextInt(11)) {
             case 0, 1 ->
                 new RecipeOperation.Lock(
-                        path, LockKind.values()[random.nextInt(LockKind.values().length)], 1, 1, data());
+                        path,
+                        LockKind.values()[random.nextInt(LockKind.values().length)],
+                        1,
+                        1,
+                        data(),
+                        random.nextBoolean());
             case 2 -> new RecipeOperation.Unlock(parent, token);
             case 3 -> new RecipeOperation.Held(random.nextBoolean() ? owned : path, token);
             case 4 -> new RecipeOperation.Enqueue(path, data(), null, random.nextLong(2), 1 + random.nextInt(2));

@@ -72,7 +72,8 @@ final class RecipeMix {
                     values.get(),
                     stamp,
                     null,
-                    null));
+                    null,
+                    stamp.cxid() % 4 == 0));
         }
         fence = contender.grant() == null ? fence : contender.grant();
         if (contender.token() != null && random.nextInt(contender.grant() == null ? 6 : 2) == 0) {

@@ -100,6 +100,10 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
         ZnodePath path = lock.path();
         ensure(path, missing -> missing.equals(path) || !missing.parent().isRoot());
         Zxid directory = new Zxid(require(Acl.READ, path).czxid);
+        if (lock.noWait()) {
+            require(Acl.CREATE, path);
+            check(wasFree(lock), ErrorCode.NOT_EMPTY, path);
+        }
         boolean permit = lock.kind() == LockKind.PERMIT;
         String prefix = permit
                 ? LockNodeName.permitPrefix(directory, lock.permitsMax())
@@ -111,6 +115,20 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
             nodes.add(create(numbered(path, prefix), node));
         }
         return nodes.get(0);
+    }
+
+    private boolean wasFree(RecipeOperation.Lock lock) {
+        List<LockNodeName> ahead = tree.rowsBefore.entrySet().stream()
+                .filter(row -> row.getValue().owner != 0
+                        && lock.path().equals(ZnodePath.of(row.getKey()).parent()))
+                .map(row -> LockNodeName.of(row.getKey()))
+                .filter(Objects::nonNull)
+                .toList();
+        return ahead.stream().allMatch(node -> switch (lock.kind()) {
+            case EXCLUSIVE -> false;
+            case SHARED -> node.kind() == LockKind.SHARED;
+            case PERMIT -> ahead.size() + lock.permits() <= Math.min(lock.permitsMax(), node.permitLimit());
+        });
     }
 
     private OperationResult unlock(ZnodePath lock, Zxid token) {

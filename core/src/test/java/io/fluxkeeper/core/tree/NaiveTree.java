@@ -50,6 +50,9 @@ public final class NaiveTree {
     /** Whether the znodes of recipe operations inherit ACLs, as they do from semantics version 8 on. */
     public boolean inheritsAcls = true;
 
+    /** The rows before the current transaction. */
+    TreeMap<String, Row> rowsBefore = new TreeMap<>();
+
     private ZnodePath recipePath = ZnodePath.ROOT;
 
     /**
@@ -140,6 +143,7 @@ public final class NaiveTree {
     public @Nullable ErrorCode execute(
             List<Operation> operations, Zxid zxid, long timeMillis, SessionId session, int max, NaiveAccess writer) {
         TreeMap<String, Row> before = copyOfRows();
+        rowsBefore = before;
         begin();
         access = writer;
         for (int i = 0; i < operations.size(); i++) {

@@ -3,7 +3,9 @@ package io.fluxkeeper.core.protocol;
 import static io.fluxkeeper.core.protocol.Fields.require;
 import static io.fluxkeeper.core.protocol.RecipeArguments.requireRange;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -67,8 +69,15 @@ public sealed interface RecipeOperation extends Operation {
      * @param permits the number of permits; 1 if omitted
      * @param permitsMax the semaphore's total, which is required for permits
      * @param data the data of the contender's znodes
+     * @param noWait whether to fail with {@code NOT_EMPTY} if the contenders from before this transaction would make this one wait
      */
-    record Lock(ZnodePath path, LockKind kind, Integer permits, Integer permitsMax, byte @Nullable [] data)
+    record Lock(
+            ZnodePath path,
+            LockKind kind,
+            Integer permits,
+            Integer permitsMax,
+            byte @Nullable [] data,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean noWait)
             implements RecipeOperation {
         /** The maximum number of locks and permits in one transaction. A fenced multi must be able to check them all. */
         public static final int NODES_MAX = ClientRequest.MULTI_OPERATIONS_MAX * 9 / 10;
@@ -94,9 +103,13 @@ public sealed interface RecipeOperation extends Operation {
             }
         }
 
+        public Lock(ZnodePath path, LockKind kind, Integer permits, Integer permitsMax, byte @Nullable [] data) {
+            this(path, kind, permits, permitsMax, NullableBytes.of(data), false);
+        }
+
         @Override
         public Lock at(ZnodePath other) {
-            return new Lock(other, kind, permits, permitsMax, data);
+            return new Lock(other, kind, permits, permitsMax, data, noWait);
         }
 
         @Override

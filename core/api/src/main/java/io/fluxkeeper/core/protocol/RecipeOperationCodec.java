@@ -21,6 +21,7 @@ import java.util.List;
 /** The part of {@link OperationCodec} for {@link RecipeOperation}s. This format must not change. */
 final class RecipeOperationCodec {
     private static final int LOCK = 10;
+    private static final int TRY_LOCK = 21;
     private static final int UNLOCK = 11;
     private static final int HELD = 12;
     private static final int ENQUEUE = 13;
@@ -63,7 +64,7 @@ final class RecipeOperationCodec {
     }
 
     private static BinaryWriter writeLock(BinaryWriter out, Lock lock) {
-        head(out, LOCK, lock).writeByte(KINDS.indexOf(lock.kind()));
+        head(out, lock.noWait() ? TRY_LOCK : LOCK, lock).writeByte(KINDS.indexOf(lock.kind()));
         return out.writeInt(lock.permits()).writeInt(lock.permitsMax()).writeBytes(lock.data());
     }
 
@@ -100,13 +101,14 @@ final class RecipeOperationCodec {
 
     static RecipeOperation read(int kind, BinaryReader in) {
         return switch (kind) {
-            case LOCK ->
+            case LOCK, TRY_LOCK ->
                 new Lock(
                         readPath(in),
                         oneOf(KINDS, "lock kind", in),
                         in.readInt(),
                         in.readInt(),
-                        in.readNullableBytes());
+                        in.readNullableBytes(),
+                        kind == TRY_LOCK);
             case UNLOCK -> new Unlock(readPath(in), token(in));
             case HELD -> new Held(readPath(in), token(in));
             case ENQUEUE ->

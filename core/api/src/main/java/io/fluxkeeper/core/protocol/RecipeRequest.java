@@ -2,8 +2,10 @@ package io.fluxkeeper.core.protocol;
 
 import static io.fluxkeeper.core.protocol.Fields.require;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,13 +68,15 @@ public sealed interface RecipeRequest extends ClientRequest.StreamRequest {
      * {@code lock}: contends for one or more locks, which are granted together.
      *
      * @param nodeData the data of the contender's znodes
+     * @param noWait whether the write fails with {@code NOT_EMPTY} unless all locks can be granted at once
      */
     record Lock(
             List<Target> locks,
             byte @Nullable [] nodeData,
             @Nullable WriteStamp stamp,
             @Nullable SessionId session,
-            @Nullable Zxid token)
+            @Nullable Zxid token,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean noWait)
             implements RecipeRequest {
         public Lock {
             require(locks, "locks");
@@ -91,6 +95,15 @@ public sealed interface RecipeRequest extends ClientRequest.StreamRequest {
             }
         }
 
+        public Lock(
+                List<Target> locks,
+                byte @Nullable [] nodeData,
+                @Nullable WriteStamp stamp,
+                @Nullable SessionId session,
+                @Nullable Zxid token) {
+            this(locks, NullableBytes.of(nodeData), stamp, session, token, false);
+        }
+
         @Override
         public ZnodePath path() {
             return locks.get(0).path();
@@ -101,7 +114,7 @@ public sealed interface RecipeRequest extends ClientRequest.StreamRequest {
             List<Operation> operations = new ArrayList<>(locks.size());
             for (Target lock : locks) {
                 operations.add(new RecipeOperation.Lock(
-                        lock.path(), lock.kind(), lock.permits(), lock.permitsMax(), nodeData));
+                        lock.path(), lock.kind(), lock.permits(), lock.permitsMax(), nodeData, noWait));
             }
             return operations;
         }

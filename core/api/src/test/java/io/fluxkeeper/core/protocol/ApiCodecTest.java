@@ -143,7 +143,7 @@ class ApiCodecTest {
                 new ClientRequest.Observe(PATH, null, null, null, false, null, null),
                 new ClientRequest.Multi(
                         List.of(
-                                new RecipeOperation.Lock(PATH, LockKind.PERMIT, 2, 5, DATA),
+                                new RecipeOperation.Lock(PATH, LockKind.PERMIT, 2, 5, DATA, true),
                                 new RecipeOperation.Unlock(PATH, ZXID),
                                 new RecipeOperation.Held(PATH, ZXID),
                                 new RecipeOperation.Enqueue(PATH, DATA, 7, RecipeOperation.DELAY_MILLIS_MAX, 9),

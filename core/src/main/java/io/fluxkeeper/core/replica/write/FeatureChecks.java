@@ -73,6 +73,9 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     @Override
     public @Nullable String onRecipe(Integer version, RecipeOperation recipe) {
+        if (recipe instanceof RecipeOperation.Lock lock && lock.noWait()) {
+            return check("the field 'noWait'", SemanticsVersion.TRY_LOCK, version);
+        }
         int since = OperationKind.of(recipe).since();
         return version >= since ? null : check("the operation '" + recipe.name() + "'", since, version);
     }

@@ -134,9 +134,32 @@ final class Acquisition implements Subscription {
     }
 
     private void contend(SessionId session) {
+        boolean noWait =
+                spec.isTryLock() && !isAssembled() && !TryLocks.of(client).isMissing();
+        if (noWait || !spec.isTryLock()) {
+            enqueue(session, noWait);
+            return;
+        }
+        await(
+                TryLocks.isBusy(client, spec),
+                busy -> {
+                    if (busy) {
+                        fail(timeoutError(Duration.ZERO));
+                    } else {
+                        enqueue(session, false);
+                    }
+                },
+                this::fail);
+    }
+
+    private boolean isAssembled() {
+        return assembled || Fallback.of(client).isNeeded();
+    }
+
+    private void enqueue(SessionId session, boolean noWait) {
         Contention next;
         try {
-            next = new Contention(LeaseTimer.of(client.inSession(session), session, spec.notice()));
+            next = new Contention(LeaseTimer.of(client.inSession(session), session, spec.notice()), noWait);
         } catch (IllegalArgumentException noticeTooLong) {
             fail(noticeTooLong);
             return;
@@ -156,11 +179,11 @@ final class Acquisition implements Subscription {
         private final LockAttempt attempt;
         private @Nullable Grant grant;
 
-        Contention(LeaseTimer timer) {
+        Contention(LeaseTimer timer, boolean noWait) {
             this.timer = timer;
-            this.attempt = assembled || Fallback.of(client).isNeeded()
+            this.attempt = isAssembled()
                     ? new AssembledLock(client, spec, timer, withCurator, this)
-                    : new ServiceLock(spec, timer, this);
+                    : new ServiceLock(spec, timer, noWait, this);
         }
 
         @Override

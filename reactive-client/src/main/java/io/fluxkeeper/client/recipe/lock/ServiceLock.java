@@ -1,9 +1,11 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnerData;
 import io.fluxkeeper.client.recipe.support.ServiceStream;
+import io.fluxkeeper.client.support.FeatureSupport;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.NullableBytes;
@@ -26,9 +28,11 @@ final class ServiceLock implements LockAttempt, ServiceStream.Owner {
     private final ZnodePath root;
     private final Listener listener;
     private final byte[] data;
+    private final boolean noWait;
     private final ServiceStream stream;
 
-    ServiceLock(LockSpec spec, LeaseTimer lease, Listener listener) {
+    ServiceLock(LockSpec spec, LeaseTimer lease, boolean noWait, Listener listener) {
+        this.noWait = noWait;
         this.spec = spec;
         this.client = lease.client();
         this.root = client.root();
@@ -47,7 +51,8 @@ final class ServiceLock implements LockAttempt, ServiceStream.Owner {
         List<RecipeRequest.Target> locks = root.isRoot()
                 ? spec.parts()
                 : spec.parts().stream().map(this::absolute).toList();
-        return new RecipeRequest.Lock(locks, NullableBytes.of(stamp == null ? null : data), stamp, session, token);
+        return new RecipeRequest.Lock(
+                locks, NullableBytes.of(stamp == null ? null : data), stamp, session, token, noWait && stamp != null);
     }
 
     private RecipeRequest.Target absolute(RecipeRequest.Target lock) {
@@ -80,7 +85,14 @@ final class ServiceLock implements LockAttempt, ServiceStream.Owner {
 
     @Override
     public void onEnd(@Nullable Throwable failure) {
-        listener.onLost(failure == null ? null : client.relativeError(failure));
+        if (noWait && failure instanceof NotEmptyException) {
+            listener.onWaiting(null);
+        } else if (noWait && failure != null && FeatureSupport.isRejection(failure)) {
+            TryLocks.of(client).markMissing();
+            listener.onLost(null);
+        } else {
+            listener.onLost(failure == null ? null : client.relativeError(failure));
+        }
     }
 
     @Override
