@@ -108,6 +108,25 @@ public final class MultiBuilder {
         return this;
     }
 
+    /**
+     * Returns a copy that begins with the checks of a fence. Not part of the API.
+     *
+     * @param owner the client whose root the checks refer to
+     * @hidden
+     */
+    public MultiBuilder fencedBy(FluxkeeperClient owner, List<Operation> checks) {
+        boolean sameRoot = client.root().equals(owner.root());
+        if (!sameRoot && !client.root().isRoot()) {
+            throw new IllegalArgumentException("a write of a client with the root " + client.root()
+                    + " cannot be fenced by a lock of a client with the root " + owner.root());
+        }
+        MultiBuilder fenced = new MultiBuilder(client)
+                .addAll(sameRoot ? checks : owner.raw().absolute(checks))
+                .addAll(operations);
+        fenced.validationError = validationError;
+        return fenced;
+    }
+
     /** Applies the operations atomically. Nothing is sent until the result is subscribed to. */
     public Mono<Outcome> run() {
         return commit().map(done -> new Outcome(done.zxid(), true, done.results()));

@@ -481,6 +481,10 @@ public final class RawClient {
         });
     }
 
+    List<Operation> absolute(List<Operation> operations) {
+        return RootPrefixer.operations(root, operations);
+    }
+
     private Mono<ServerReply.MultiDone> sendMulti(List<Operation> all) {
         return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
     }

@@ -103,7 +103,7 @@ public final class Fence {
      *
      * <pre>{@code fence.run(multi -> multi.set("/balance", data, version))}</pre>
      *
-     * @param operations must return the builder that it is given, because only that builder has the checks
+     * @param operations returns the builder to run, which is fenced even if it is not the given one
      */
     public Mono<Outcome> run(UnaryOperator<MultiBuilder> operations) {
         return fenced(operations, MultiBuilder::run).map(done -> done.skip(checks.size()));
@@ -121,11 +121,8 @@ public final class Fence {
     private <T> Mono<T> fenced(UnaryOperator<MultiBuilder> operations, Function<MultiBuilder, Mono<T>> submit) {
         return Mono.defer(() -> {
                     MultiBuilder checked = session.multi().addAll(checks);
-                    if (operations.apply(checked) != checked) {
-                        throw new IllegalArgumentException("a fenced write must return the builder that it was given;"
-                                + " another builder would not be fenced");
-                    }
-                    return submit.apply(checked);
+                    MultiBuilder returned = operations.apply(checked);
+                    return submit.apply(returned == checked ? checked : returned.fencedBy(session, checks));
                 })
                 .onErrorMap(this::isFenceFailure, lost -> new LeaseLostException(description, lost));
     }

@@ -347,16 +347,6 @@ class RecipeOptionsTest {
         });
     }
 
-    @Test
-    void aFencedWriteRejectsAnotherBuilder() {
-        simulate(7, (ensemble, client) -> {
-            Lease lease = ensemble.await(DistributedLock.of("/lock").acquire(client));
-            assertThatThrownBy(() -> ensemble.await(
-                            lease.fence().run(given -> client.multi().check("/lock", -1))))
-                    .hasMessageContaining("must return the builder that it was given");
-        });
-    }
-
     private record Rate(int rate, int burst) {}
 
     @Test
