@@ -41,7 +41,6 @@ class TransactionCodecTest {
     private static final Zxid ZXID = new Zxid(9);
     private static final List<Operation> RECIPES = List.of(
             new RecipeOperation.Lock(A, LockKind.PERMIT, 3, 5, new byte[] {7}),
-            new RecipeOperation.Lock(A, LockKind.SHARED, 1, 1, null, true),
             new RecipeOperation.Unlock(A, ZXID),
             new RecipeOperation.Held(A, ZXID),
             new RecipeOperation.Enqueue(A, new byte[] {7}, 2, 3L, 4),

@@ -214,6 +214,8 @@ class CompactCodecTest {
         assertOperation(
                 new RecipeOperation.Lock(A, LockKind.SHARED, 1, 1, null), "0a", "01 00000001 00000001 ffffffff");
         assertOperation(
+                new RecipeOperation.Lock(A, LockKind.SHARED, 1, 1, null, true), "15", "01 00000001 00000001 ffffffff");
+        assertOperation(
                 new RecipeOperation.Lock(A, LockKind.PERMIT, 3, 5, new byte[] {7}),
                 "0a",
                 "02 00000003 00000005 00000001 07");
