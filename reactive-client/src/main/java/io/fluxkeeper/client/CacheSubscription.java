@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.ZnodeCache.Change;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -129,6 +130,7 @@ final class CacheSubscription implements Subscription {
         } catch (RuntimeException | Error thrown) {
             LOG.error("a cache subscriber threw an exception and was unsubscribed", thrown);
             cancel();
+            FatalErrors.report(actual, thrown);
         }
     }
 

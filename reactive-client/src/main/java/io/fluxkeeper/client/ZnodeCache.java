@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
@@ -81,7 +82,7 @@ public final class ZnodeCache implements AutoCloseable {
 
     /** Emits this cache once it has loaded the full state. Fails if the observation fails. */
     public Mono<ZnodeCache> ready() {
-        return ready.asMono();
+        return FatalErrors.guard(ready.asMono());
     }
 
     /** Returns the cached znode, or null if it does not exist. */

@@ -1,8 +1,8 @@
 package io.fluxkeeper.client.recipe;
 
 import io.fluxkeeper.client.recipe.support.BlockingContext;
-import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.client.support.FatalErrors;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,10 +63,11 @@ final class BlockingCall<T> {
         }
         boolean wanted = end();
         hold.dispose();
+
         if (failure == null) {
             sink.success(result);
         } else if (wanted) {
-            sink.error(OverrunDetector.ordinary(failure));
+            sink.error(FatalErrors.ordinary(failure));
         } else if (!(Exceptions.unwrap(failure) instanceof InterruptedException)) {
             LOG.warn("blocking work failed after it was cancelled", failure);
         }

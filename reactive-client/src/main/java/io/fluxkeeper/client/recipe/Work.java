@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe;
 
 import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.client.support.FatalErrors;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -33,7 +34,7 @@ public final class Work {
      * null.
      */
     public static <T> Mono<T> blocking(Callable<? extends @Nullable T> work) {
-        return Mono.create(sink -> new BlockingCall<T>(work, sink).start());
+        return FatalErrors.guard(Mono.create(sink -> new BlockingCall<T>(work, sink).start()));
     }
 
     /** Like {@link #blocking(Callable)}, for work without a result. */

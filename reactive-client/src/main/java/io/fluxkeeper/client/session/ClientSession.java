@@ -15,6 +15,7 @@ import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.watch.WatchRegistry;
 import io.fluxkeeper.client.watch.WatchSubscription;
@@ -285,7 +286,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** Like {@link #inOrder(ZnodePath, Mono)}; see {@link WriteSequence#expectsOneWrite}. */
     public <T> Mono<T> inOrder(ZnodePath path, BooleanSupplier expectsOneWrite, Mono<T> steps) {
         // The steps have their own subscriber, so that a caller without demand cannot stall the client.
-        return Mono.create(sink -> {
+        return FatalErrors.guard(Mono.create(sink -> {
             WriteSequence sequence = new WriteSequence(path.value(), expectsOneWrite);
             Disposable.Swap running = Disposables.swap();
             sink.onCancel(running);
@@ -298,7 +299,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
                                 null,
                                 Context.of(sink.contextView()).put(WriteSequence.class, sequence)));
             }
-        });
+        }));
     }
 
     /** Whether a subscriber with this context is one of the steps of {@link #inOrder(ZnodePath, Mono)}. */

@@ -265,7 +265,7 @@ final class RecipeSubscription implements RecipeChannel, StreamHandler<WatchItem
     private static void signal(Runnable signal) {
         try {
             signal.run();
-        } catch (RuntimeException thrown) {
+        } catch (RuntimeException | Error thrown) {
             LOG.error("a subscriber of a lock or queue threw an exception", thrown);
         }
     }

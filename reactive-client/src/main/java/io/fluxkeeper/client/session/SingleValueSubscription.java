@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.session;
 
+import io.fluxkeeper.client.support.FatalErrors;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -102,11 +103,12 @@ abstract class SingleValueSubscription<R> implements Subscription {
     }
 
     /** Signals the subscriber and logs any exception that it throws, so that other subscribers are not affected. */
-    private static void signal(Runnable signal) {
+    private void signal(Runnable signal) {
         try {
             signal.run();
         } catch (RuntimeException | Error thrown) {
             LOG.error("a subscriber threw an exception while handling a response", thrown);
+            FatalErrors.report(actual, thrown);
         }
     }
 }

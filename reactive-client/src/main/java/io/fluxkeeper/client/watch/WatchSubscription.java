@@ -8,6 +8,7 @@ import io.fluxkeeper.client.connection.ItemStream;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.StreamHandler;
 import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -185,6 +186,7 @@ public final class WatchSubscription implements Subscription {
                 }
             } catch (RuntimeException | Error thrown) {
                 LOG.error("a subscriber threw an exception when its watch ended", thrown);
+                FatalErrors.report(actual, thrown);
             }
         }
     }
@@ -243,6 +245,7 @@ public final class WatchSubscription implements Subscription {
         } catch (RuntimeException | Error thrown) {
             LOG.error("a subscriber threw an exception; its watch is cancelled", thrown);
             cancel();
+            FatalErrors.report(actual, thrown);
         }
     }
 
@@ -250,8 +253,8 @@ public final class WatchSubscription implements Subscription {
         if (spec instanceof StreamSpec.Watched watched && !cancelled) {
             try {
                 watched.onStart().run();
-            } catch (RuntimeException thrown) {
-                end(thrown);
+            } catch (RuntimeException | Error thrown) {
+                end(FatalErrors.ordinary(thrown));
             }
         }
     }

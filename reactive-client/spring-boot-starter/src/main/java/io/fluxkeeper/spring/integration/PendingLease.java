@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.support.BlockingContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,7 +29,11 @@ final class PendingLease extends BaseSubscriber<Lease> {
     }
 
     static PendingLease start(FluxkeeperClient client, LockSpec spec) {
-        return DistributedLock.of(spec).acquire(client).subscribeWith(new PendingLease(spec));
+        // The thread will wait, so a lock that its own work holds must fail instead of deadlocking.
+        return DistributedLock.of(spec)
+                .acquire(client)
+                .contextWrite(BlockingContext.current())
+                .subscribeWith(new PendingLease(spec));
     }
 
     @Override

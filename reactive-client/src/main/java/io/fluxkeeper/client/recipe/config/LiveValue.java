@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.config;
 
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.FatalErrors;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
      * object is closed first.
      */
     public Mono<LiveValue<T>> ready() {
-        return Mono.defer(() -> ready.asMono());
+        return Mono.defer(() -> FatalErrors.guard(ready.asMono()));
     }
 
     /** Returns the latest value without blocking. */

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.Handover;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -67,7 +68,7 @@ final class Acquisition implements Subscription {
     }
 
     void start() {
-        HeldLocks held = HeldLocks.of(actual.currentContext());
+        HeldLocks held = HeldLocks.of(actual.currentContext(), spec);
         if (held != null && reenter(held)) {
             return;
         }
@@ -282,10 +283,17 @@ final class Acquisition implements Subscription {
             }
             ended = true;
         }
-        Handover.emit(actual, lease, () -> OwnZnodes.inBackground(lease.release()));
-        timeout.dispose();
-        waiting.dispose();
-        actual.onComplete();
+        try {
+            Handover.emit(actual, lease, () -> OwnZnodes.inBackground(lease.release()));
+            actual.onComplete();
+        } catch (Error fatal) {
+            OwnZnodes.inBackground(lease.release());
+            FatalErrors.report(actual, fatal);
+            throw fatal;
+        } finally {
+            timeout.dispose();
+            waiting.dispose();
+        }
     }
 
     @Override

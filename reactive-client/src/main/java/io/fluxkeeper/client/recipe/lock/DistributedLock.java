@@ -52,7 +52,7 @@ public final class DistributedLock {
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
-        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context)));
+        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context, spec)));
     }
 
     private <T> Flux<T> using(

@@ -13,10 +13,23 @@ import reactor.util.context.ContextView;
 
 /** The locks under which some work runs, innermost first. The work's Reactor context carries them. */
 record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
-    /** Returns null outside the work of any lock. */
-    static @Nullable HeldLocks of(ContextView context) {
-        return (context.hasKey(HeldLocks.class) ? context : BlockingContext.current())
-                .getOrDefault(HeldLocks.class, null);
+    /** Returns the locks of the work that is now subscribing to the wanted lock; null if the subscriber is not part of such work. */
+    static @Nullable HeldLocks of(ContextView context, LockSpec wanted) {
+        if (context.hasKey(HeldLocks.class)) {
+            return context.get(HeldLocks.class);
+        }
+        HeldLocks onThread = BlockingContext.current().getOrDefault(HeldLocks.class, null);
+        if (onThread == null) {
+            return null;
+        }
+        return switch (BlockingContext.caller()) {
+            case BLOCKS -> onThread;
+            case SUBSCRIBES ->
+                wanted.isReentrant() || wanted.parts().stream().allMatch(lock -> lock.kind() == LockKind.SHARED)
+                        ? onThread
+                        : null;
+            case UNRELATED -> null;
+        };
     }
 
     static Context add(Context context, Grant grant, @Nullable HeldLocks outer) {

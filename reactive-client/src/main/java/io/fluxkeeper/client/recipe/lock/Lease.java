@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.Closing;
+import io.fluxkeeper.client.support.FatalErrors;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -81,7 +82,7 @@ public final class Lease implements AutoCloseable {
                         .doOnTerminate(this::end)
                         .subscribe(null, released::tryEmitError, released::tryEmitEmpty);
             }
-            return released.asMono();
+            return FatalErrors.guard(released.asMono());
         });
     }
 

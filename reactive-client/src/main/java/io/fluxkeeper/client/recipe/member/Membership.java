@@ -15,6 +15,7 @@ import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WriteBarrier;
 import io.fluxkeeper.client.support.Closing;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -70,9 +71,7 @@ public final class Membership implements AutoCloseable {
         return Mono.defer(() -> {
             Membership membership = new Membership(client, path, data);
             membership.start();
-            return membership
-                    .joined
-                    .asMono()
+            return FatalErrors.guard(membership.joined.asMono())
                     .doOnCancel(() -> membership.leave().subscribe());
         });
     }
@@ -123,7 +122,7 @@ public final class Membership implements AutoCloseable {
                 over.tryEmitEmpty();
                 delete().subscribe(null, left::tryEmitError, left::tryEmitEmpty);
             }
-            return left.asMono();
+            return FatalErrors.guard(left.asMono());
         });
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.support.FatalErrors;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -55,19 +56,12 @@ public final class OverrunDetector {
     private <T> void begin(Flux<T> work, Subscriber<? super T> subscriber) {
         subscribingThread = Thread.currentThread();
         try {
-            work.onErrorMap(Exceptions::isFatal, OverrunDetector::ordinary).subscribe(subscriber);
+            work.onErrorMap(Exceptions::isFatal, FatalErrors::ordinary).subscribe(subscriber);
         } catch (Error fatal) {
-            subscriber.onError(ordinary(fatal));
+            subscriber.onError(FatalErrors.ordinary(fatal));
         } finally {
             subscribingThread = null;
         }
-    }
-
-    /** Reactor rethrows errors of the JVM instead of signalling them, so the recipe would never release what it holds. */
-    public static Throwable ordinary(Throwable failure) {
-        return Exceptions.isFatal(failure)
-                ? new IllegalStateException("the work failed with " + failure, failure)
-                : failure;
     }
 
     /** Rejects the result of a user's work function if it is null. */

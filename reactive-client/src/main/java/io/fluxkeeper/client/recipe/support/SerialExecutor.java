@@ -32,7 +32,7 @@ public final class SerialExecutor {
             if (task != null) {
                 task.run();
             }
-        } catch (RuntimeException thrown) {
+        } catch (RuntimeException | Error thrown) {
             Operators.onErrorDropped(thrown, Context.empty());
         }
     }

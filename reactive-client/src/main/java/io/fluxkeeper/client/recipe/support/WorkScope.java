@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.support.FatalErrors;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -99,14 +100,15 @@ public final class WorkScope {
 
     /**
      * Cancels the work when the client begins to close. The returned stream then stays open, so that the recipe ends in
-     * the usual way when the session ends.
+     * the usual way when the session ends. A fatal error in the work also cancels it, and fails the stream.
      */
     private <T> Flux<T> untilClosing(Flux<T> work) {
-        return Flux.defer(() -> {
+        return Flux.deferContextual(context -> {
             Sinks.Empty<Void> closing = Sinks.empty();
             whenStopped(lease.client()
                     .beforeClose(Mono.fromRunnable(closing::tryEmitEmpty).then(stopped())));
-            return until(track(work), closing.asMono(), Mono.never());
+            return until(
+                    track(FatalErrors.intercept(work, context, closing::tryEmitError)), closing.asMono(), Mono.never());
         });
     }
 

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.recipe;
 
 import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -10,6 +11,8 @@ import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.LockReentryException;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.QueueFullException;
@@ -27,6 +30,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
@@ -200,5 +204,37 @@ class WorkTest {
                 "first",
                 "cleaned",
                 "second");
+    }
+
+    @Test
+    void blockingWorkThatWaitsForItsOwnLockFailsOrReenters() {
+        FluxkeeperClient client = SCENE.lastingClient(SOON);
+        LockSpec spec = LockSpec.exclusive("/own");
+        Function<LockSpec, Flux<Boolean>> nested = inner -> DistributedLock.of(spec)
+                .using(
+                        client,
+                        outer -> Work.blocking(() -> DistributedLock.of(inner)
+                                .using(client, fence -> Mono.just(fence == outer))
+                                .blockLast()));
+
+        assertThatThrownBy(() -> nested.apply(spec).blockLast(SOON)).isInstanceOf(LockReentryException.class);
+        assertThat(nested.apply(spec.reentrant()).blockLast(SOON)).isTrue();
+    }
+
+    @Test
+    void aFatalErrorOnAnotherThreadFailsTheWork() {
+        FluxkeeperClient client = SCENE.lastingClient(SOON);
+        Function<Object, Object> crash = value -> {
+            throw new ExceptionInInitializerError("broken");
+        };
+
+        for (Mono<Object> work : List.of(
+                Mono.delay(Duration.ofMillis(1)).map(crash),
+                Work.<Object>blocking(() -> client.at("/").get().map(crash).block()))) {
+            assertThatThrownBy(() -> DistributedLock.of("/fatal")
+                            .using(client, fence -> work)
+                            .blockLast(SOON))
+                    .hasCauseInstanceOf(ExceptionInInitializerError.class);
+        }
     }
 }

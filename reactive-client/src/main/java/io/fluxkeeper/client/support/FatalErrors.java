@@ -1,0 +1,134 @@
+package io.fluxkeeper.client.support;
+
+import java.util.function.Consumer;
+import org.reactivestreams.Subscriber;
+import org.reactivestreams.Subscription;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.CoreSubscriber;
+import reactor.core.Exceptions;
+import reactor.core.Scannable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
+
+/**
+ * Turns the errors that Reactor rethrows, such as a {@link LinkageError}, into failures. They unwind the stack up to the source of
+ * the signal, so the subscriber would otherwise wait for ever, and its recipe would never release what it holds.
+ */
+public final class FatalErrors {
+    private static final Logger LOG = LoggerFactory.getLogger(FatalErrors.class);
+
+    /** The context key under which {@code onErrorContinue} stores its strategy. */
+    private static final String STRATEGY = "reactor.onNextError.localStrategy";
+
+    /** Bounds the search along a chain of subscribers. */
+    private static final int OPERATORS_MAX = 1_000;
+
+    /** Fails the innermost work that a subscriber belongs to. */
+    private record Handler(Consumer<Throwable> fail, boolean ownsStrategy) {}
+
+    private FatalErrors() {}
+
+    /** Returns a failure that Reactor signals instead of rethrowing it. */
+    public static Throwable ordinary(Throwable failure) {
+        return Exceptions.isFatal(failure)
+                ? new IllegalStateException("the work failed with " + failure, failure)
+                : failure;
+    }
+
+    /** Passes the fatal errors in the work to {@code fail}, which must cancel the work. */
+    public static <T> Flux<T> intercept(Flux<T> work, ContextView context, Consumer<Throwable> fail) {
+        Handler outer = context.getOrDefault(Handler.class, null);
+        Handler handler = new Handler(fail, outer == null ? !context.hasKey(STRATEGY) : outer.ownsStrategy);
+        Flux<T> handled = work.contextWrite(inner -> inner.put(Handler.class, handler));
+        // Operators consult this predicate before they rethrow, which also covers sources other than the client. It
+        // continues nothing.
+        return !handler.ownsStrategy
+                ? handled
+                : handled.onErrorContinue(
+                        thrown -> {
+                            if (Exceptions.isJvmFatal(thrown)) {
+                                fail.accept(ordinary(thrown));
+                            }
+                            return false;
+                        },
+                        (thrown, value) -> {});
+    }
+
+    /** Reports what the subscribers of a sink throw. The sink itself would swallow the error, or throw it at another subscriber's source. */
+    public static <T> Mono<T> guard(Mono<T> source) {
+        return new Mono<>() {
+            @Override
+            public void subscribe(CoreSubscriber<? super T> actual) {
+                source.subscribe(new Guard<>(actual));
+            }
+        };
+    }
+
+    private record Guard<T>(CoreSubscriber<? super T> actual) implements CoreSubscriber<T> {
+        @Override
+        public Context currentContext() {
+            return actual.currentContext();
+        }
+
+        @Override
+        public void onSubscribe(Subscription subscription) {
+            actual.onSubscribe(subscription);
+        }
+
+        @Override
+        public void onNext(T value) {
+            signal(() -> actual.onNext(value));
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            signal(() -> actual.onError(failure));
+        }
+
+        @Override
+        public void onComplete() {
+            signal(actual::onComplete);
+        }
+
+        private void signal(Runnable signal) {
+            try {
+                signal.run();
+            } catch (LinkageError | VirtualMachineError fatal) {
+                report(actual, fatal);
+            }
+        }
+    }
+
+    /** If a subscriber has thrown a fatal error at its source, fails its work, or else the subscriber itself. Never throws. */
+    public static void report(CoreSubscriber<?> subscriber, Throwable thrown) {
+        if (!Exceptions.isJvmFatal(thrown)) {
+            return;
+        }
+        try {
+            Handler handler = subscriber.currentContext().getOrDefault(Handler.class, null);
+            if (handler != null) {
+                handler.fail.accept(ordinary(thrown));
+            } else {
+                stillListening(subscriber).onError(ordinary(thrown));
+            }
+        } catch (RuntimeException | Error again) {
+            LOG.error("a subscriber threw an exception while handling a failure", again);
+        }
+    }
+
+    /** Skips the operators that have terminated, because they would drop the failure. */
+    private static Subscriber<?> stillListening(CoreSubscriber<?> first) {
+        Subscriber<?> listening = first;
+        Object at = first;
+        for (int i = 0; i < OPERATORS_MAX && at instanceof Scannable operator; i++) {
+            at = operator.scanUnsafe(Scannable.Attr.ACTUAL);
+            if (at instanceof Subscriber<?> next && operator.scanOrDefault(Scannable.Attr.TERMINATED, false)) {
+                listening = next;
+            }
+        }
+        return listening;
+    }
+}
