@@ -3,17 +3,20 @@ package io.fluxkeeper.spring.discovery;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.spring.FluxkeeperProperties;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /** Discovery and registration, for applications that have Spring Cloud Commons. */
@@ -27,6 +30,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnProperty(
         name = {"fluxkeeper.enabled", "fluxkeeper.discovery.enabled", "spring.cloud.discovery.enabled"},
         matchIfMissing = true)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @EnableConfigurationProperties(DiscoveryProperties.class)
 public final class FluxkeeperDiscoveryAutoConfiguration {
     @Bean
@@ -69,6 +73,7 @@ public final class FluxkeeperDiscoveryAutoConfiguration {
 
     @Bean
     @ConditionalOnProperty(name = "spring.cloud.service-registry.auto-registration.enabled", matchIfMissing = true)
+    @ConditionalOnMissingBean(AutoServiceRegistration.class)
     AutoRegistration fluxkeeperAutoRegistration(
             FluxkeeperServiceRegistry registry,
             Registration registration,

@@ -3,16 +3,19 @@ package io.fluxkeeper.spring.integration;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.spring.ConditionalOnFluxkeeper;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Registers a Spring Integration lock registry, unless the application defines its own. */
+/** Registers a Spring Integration lock registry, unless the application or another library defines one. */
 @AutoConfiguration
 @ConditionalOnFluxkeeper
 @ConditionalOnClass(LockRegistry.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @EnableConfigurationProperties(LockRegistryProperties.class)
 public final class FluxkeeperIntegrationAutoConfiguration {
     @Bean
