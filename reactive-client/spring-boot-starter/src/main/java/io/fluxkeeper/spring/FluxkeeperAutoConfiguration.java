@@ -8,6 +8,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -19,6 +20,11 @@ public final class FluxkeeperAutoConfiguration {
     @Bean
     ConnectionMonitor fluxkeeperConnectionMonitor(FluxkeeperClient client) {
         return new ConnectionMonitor(client);
+    }
+
+    @Bean
+    ShutdownOrder fluxkeeperShutdownOrder(ConfigurableApplicationContext context) {
+        return new ShutdownOrder(context.getBeanFactory());
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -12,10 +12,12 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.spring.integration.FluxkeeperLockRegistry;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -172,6 +176,29 @@ class LockRegistryTest {
             stage.restartService();
             eventually(() -> assertThat(initiator.getContext().isLeader()).isTrue());
             awaitContenders(0);
+        } finally {
+            initiator.stop();
+        }
+    }
+
+    @Test
+    void aLeaderInitiatorThatYieldsDuringAnOutageIsRevokedWithinItsLease() {
+        FluxkeeperClient client = application.getBean(FluxkeeperClient.class);
+        CompletableFuture<Duration> leaseAtRevocation = new CompletableFuture<>();
+        LockRegistryLeaderInitiator initiator =
+                new LockRegistryLeaderInitiator(registry, new DefaultCandidate("a", "yielding") {
+                    @Override
+                    public void onRevoked(Context context) {
+                        leaseAtRevocation.complete(client.leaseLeft());
+                    }
+                });
+        initiator.start();
+        try {
+            eventually(() -> assertThat(initiator.getContext().isLeader()).isTrue());
+            stage.killService();
+            initiator.getContext().yield();
+
+            assertThat(leaseAtRevocation).succeedsWithin(PATIENCE).isNotEqualTo(Duration.ZERO);
         } finally {
             initiator.stop();
         }

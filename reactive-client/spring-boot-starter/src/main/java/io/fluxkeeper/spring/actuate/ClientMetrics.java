@@ -38,7 +38,8 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
         leadership
                 .offices()
                 .subscribe(election -> Gauge.builder(
-                                "fluxkeeper.client.leader", () -> leadership.isLeader(election) ? 1 : 0)
+                                "fluxkeeper.client.leader",
+                                () -> leadership.officesLed().contains(election) ? 1 : 0)
                         .tag("office", election)
                         .description("1 while this instance is the leader of the election named by the 'office' tag")
                         .register(registry));

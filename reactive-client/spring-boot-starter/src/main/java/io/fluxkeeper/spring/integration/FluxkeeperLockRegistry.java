@@ -29,6 +29,7 @@ public final class FluxkeeperLockRegistry implements ExpirableLockRegistry {
     public FluxkeeperLockRegistry(FluxkeeperClient client, String path) {
         this.client = client;
         this.prefix = ZnodePath.of(path).equals(ZnodePath.ROOT) ? path : path + "/";
+        client.beforeClose(holds.drain());
     }
 
     /**

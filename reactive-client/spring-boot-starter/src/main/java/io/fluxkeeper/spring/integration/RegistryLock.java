@@ -21,6 +21,12 @@ record RegistryLock(FluxkeeperClient client, String path, ThreadHolds holds) imp
     /** How long the service gets to say whether the lock is free, even if the caller's timeout is shorter. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
+    /**
+     * How long {@code unlock} waits for the service, and never beyond the lease. {@code LockRegistryLeaderInitiator} revokes only
+     * afterwards, while its successor may already lead if just the response was lost.
+     */
+    private static final Duration UNLOCK_WAIT_MAX = Duration.ofMillis(500);
+
     @Override
     public void lock() {
         if (!reenter()) {
@@ -61,10 +67,7 @@ record RegistryLock(FluxkeeperClient client, String path, ThreadHolds holds) imp
         if (holds.exit(path)) {
             lease.release().subscribe();
             if (!lost) { // unlike block(), join() also works on an interrupted thread
-                lease.release()
-                        .timeout(client.sessionTimeout(), Mono.empty())
-                        .toFuture()
-                        .join();
+                lease.over().timeout(UNLOCK_WAIT_MAX, Mono.empty()).toFuture().join();
             }
         }
         if (lost) {
@@ -100,8 +103,9 @@ record RegistryLock(FluxkeeperClient client, String path, ThreadHolds holds) imp
     }
 
     private boolean enter(@Nullable Lease lease) {
-        if (lease != null) {
-            holds.enter(path, lease);
+        if (lease != null && !holds.enter(path, lease)) {
+            lease.release().subscribe();
+            throw new CannotAcquireLockException("Cannot acquire the lock on " + path + ": the client is closing");
         }
         return lease != null;
     }

@@ -31,6 +31,11 @@ final class Candidacy {
     private final Consumer<Boolean> onChange;
     private volatile Disposable candidacy = Disposables.disposed();
     private volatile boolean joined;
+    private volatile boolean held;
+
+    /** Whether the application uses the election outside {@link LeaderOnly} methods, in work whose end this class cannot see. */
+    private volatile boolean usedDirectly;
+
     private volatile @Nullable LeaderTask latest;
 
     /** The tasks of earlier terms whose blocking methods were still running when the latest term began. */
@@ -87,13 +92,29 @@ final class Candidacy {
                 .filter(leaderTask -> overrunning.stream().noneMatch(LeaderTask::runsOnCurrentThread));
     }
 
-    /** Leaves the election in the background after {@link LeaderTask#awaitIdle}, or at once if not the leader. */
+    void markUsedDirectly() {
+        if (!usedDirectly
+                && currentTask().filter(LeaderTask::runsOnCurrentThread).isEmpty()) {
+            usedDirectly = true;
+        }
+    }
+
+    /** Keeps a successor from taking over until the result is disposed, even after {@link #withdraw}. */
+    Disposable holdIfUsedDirectly() {
+        Optional<Disposable> hold = currentTask().filter(task -> usedDirectly).map(LeaderTask::hold);
+        held = hold.isPresent();
+        return hold.orElseGet(Disposables::disposed);
+    }
+
+    /** Leaves the election at once if not the leader, and otherwise after {@link LeaderTask#awaitIdle} unless it is used directly. */
     void leaveWhenIdle(long blockingDeadline, long monoDeadline) {
         currentTask()
                 .ifPresentOrElse(
                         task -> Schedulers.boundedElastic().schedule(() -> {
                             task.awaitIdle(blockingDeadline, monoDeadline);
-                            leave();
+                            if (!usedDirectly) {
+                                leave();
+                            }
                         }),
                         this::leave);
     }
@@ -111,6 +132,7 @@ final class Candidacy {
         leave();
         return Mono.justOrEmpty(latest)
                 .doOnNext(LeaderTask::end)
+                .filter(task -> !held)
                 .flatMap(LeaderTask::returned)
                 .timeout(
                         timeout,

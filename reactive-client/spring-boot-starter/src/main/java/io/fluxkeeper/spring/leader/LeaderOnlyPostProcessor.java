@@ -122,7 +122,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
                     what + ", because the method is skipped on non-leaders and would have no value to return",
                     "Change the method's return type to void, Mono, Flux or Publisher.");
         }
-        leadership.get().ifPresent(all -> all.standFor(electionOf(method)));
+        leadership.get().ifPresent(all -> all.join(electionOf(method)));
     }
 
     private String electionOf(Method method) {

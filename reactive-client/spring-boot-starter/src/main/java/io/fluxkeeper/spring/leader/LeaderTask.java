@@ -46,6 +46,11 @@ final class LeaderTask {
         return term;
     }
 
+    /** See {@link WorkScope#hold}. */
+    @Nullable Disposable hold() {
+        return scope.hold();
+    }
+
     boolean isOver() {
         return termEnded;
     }

@@ -18,6 +18,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.Assert;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -40,6 +42,10 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
     private final Map<String, Candidacy> candidacies = new ConcurrentSkipListMap<>();
     private final Sinks.Many<String> names = Sinks.many().replay().all();
+
+    /** Keeps successors waiting after the terms have ended here, while Spring's executors await their jobs. */
+    private final Disposable.Composite keptForExecutors = Disposables.composite();
+
     private volatile boolean running;
     private boolean closing;
 
@@ -64,7 +70,16 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance is already a candidate. */
-    public synchronized void standFor(String election) {
+    public void standFor(String election) {
+        join(election);
+        markUsedDirectly(election);
+    }
+
+    private void markUsedDirectly(String election) {
+        Optional.ofNullable(candidacies.get(election)).ifPresent(Candidacy::markUsedDirectly);
+    }
+
+    synchronized void join(String election) {
         if (!candidacies.containsKey(election)) {
             Candidacy added = new Candidacy(client, pathOf(election), leading -> announce(election, leading));
             candidacies.put(election, added);
@@ -108,7 +123,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
     /** Whether this instance is the leader of the named election; false if this instance is not a candidate. */
     public boolean isLeader(String election) {
-        return leaderTask(election).isPresent();
+        return term(election).isPresent();
     }
 
     /**
@@ -116,12 +131,15 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
      * {@link LeaderOnly} method never gets a later term than the one in which it began.
      */
     public Optional<Term> term(String election) {
+        markUsedDirectly(election);
         return leaderTask(election).map(LeaderTask::term);
     }
 
     /** The names of the elections in which this instance is currently the leader. */
     public List<String> officesLed() {
-        return candidacies.keySet().stream().filter(this::isLeader).toList();
+        return candidacies.keySet().stream()
+                .filter(election -> leaderTask(election).isPresent())
+                .toList();
     }
 
     /** Streams the name of each election that this instance has joined or joins later. */
@@ -140,7 +158,8 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     /**
-     * Hands each election over as soon as its running methods have finished. Spring stops scheduling at this event, but
+     * Hands an election that only {@link LeaderOnly} methods use over as soon as they have finished.
+     * Spring stops scheduling at this event, but
      * calls {@link #stop} only after slow phases such as the web server's graceful shutdown. Unlike an
      * {@code ApplicationListener}, this method runs after the application's listeners, which therefore still lead.
      */
@@ -158,14 +177,21 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
     @Override
     public void stop() {
+        boolean executorsWillWait;
         synchronized (this) {
             running = false;
+            executorsWillWait = closing && !gracePeriod.isZero();
         }
+
         long now = System.nanoTime();
         long deadline = now + gracePeriod.toNanos();
         candidacies
                 .values()
                 .forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline, now)));
+
+        if (executorsWillWait) {
+            candidacies.values().forEach(election -> keptForExecutors.add(election.holdIfUsedDirectly()));
+        }
         Flux.fromIterable(candidacies.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))
                 .blockLast();
@@ -187,6 +213,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
     @Override
     public void destroy() {
+        keptForExecutors.dispose();
         announcer.dispose();
     }
 }

@@ -1,0 +1,119 @@
+package io.fluxkeeper.spring;
+
+import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.spring.Stage.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Lease;
+import io.fluxkeeper.spring.leader.Leadership;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import reactor.core.publisher.Mono;
+
+/** Work that Spring waits for at shutdown keeps its lock or leadership. */
+@Tag("slow")
+class WorkAtShutdownTest {
+    @RegisterExtension
+    static final Stage stage = new Stage();
+
+    private static final String LOCK = "/SpringIntegration-LockRegistry/job";
+    private static final String AWAIT = "spring.task.execution.shutdown.await-termination";
+
+    /** The executor is created before the client, so Spring would destroy it afterwards. */
+    @ImportAutoConfiguration(TaskExecutionAutoConfiguration.class)
+    record Application(ThreadPoolTaskExecutor executor) {}
+
+    private static void assertKeptDuringShutdown(
+            ConfigurableApplicationContext application, Executor executor, String path, Consumer<Runnable> guarded) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        CompletableFuture<Void> job = CompletableFuture.runAsync(
+                () -> guarded.accept(() -> {
+                    begun.complete(null);
+                    mayEnd.join();
+                }),
+                executor);
+        assertThat(begun).succeedsWithin(PATIENCE);
+        CompletableFuture<Void> successor = DistributedLock.of(path)
+                .using(stage.client, fence -> Mono.empty())
+                .then()
+                .toFuture();
+
+        CompletableFuture<Void> closed =
+                CompletableFuture.runAsync(application::close, work -> new Thread(work).start());
+        try {
+            assertThat(successor).failsWithin(Duration.ofSeconds(1)).withThrowableOfType(TimeoutException.class);
+        } finally {
+            mayEnd.complete(null);
+        }
+        assertThat(CompletableFuture.allOf(job, successor, closed)).succeedsWithin(PATIENCE);
+    }
+
+    private static Consumer<Runnable> underLock(ConfigurableApplicationContext application) {
+        Lock lock = application.getBean(LockRegistry.class).obtain("job");
+        FluxkeeperClient client = application.getBean(FluxkeeperClient.class);
+        return work -> {
+            lock.lock();
+            try {
+                work.run();
+                client.at("/result").put(1).block();
+            } finally {
+                lock.unlock();
+            }
+        };
+    }
+
+    @Test
+    void anAwaitedJobKeepsItsLease() {
+        ConfigurableApplicationContext application =
+                stage.start(Application.class, AWAIT + "=true", AWAIT + "-period=1m");
+        FluxkeeperClient client = application.getBean(FluxkeeperClient.class);
+
+        assertKeptDuringShutdown(
+                application, application.getBean(Application.class).executor(), LOCK, work -> {
+                    try (Lease lease = DistributedLock.of(LOCK).acquire(client).block()) {
+                        work.run();
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anyThreadKeepsItsRegistryLock(boolean managed) {
+        ConfigurableApplicationContext application =
+                stage.start(Application.class, AWAIT + "=true", AWAIT + "-period=1m");
+        Executor executor =
+                managed ? application.getBean(Application.class).executor() : work -> new Thread(work).start();
+
+        assertKeptDuringShutdown(application, executor, LOCK, underLock(application));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aJobThatHasCheckedItsLeadershipKeepsIt(boolean awaitTermination) {
+        ConfigurableApplicationContext application =
+                stage.start(Application.class, AWAIT + "=" + awaitTermination, AWAIT + "-period=1m");
+        Leadership leadership = application.getBean(Leadership.class);
+        leadership.standFor("default");
+        eventually(() -> assertThat(leadership.isLeader()).isTrue());
+
+        assertKeptDuringShutdown(
+                application, application.getBean(Application.class).executor(), "/leaders/shop/default", Runnable::run);
+    }
+}
