@@ -328,7 +328,12 @@ public sealed interface RecipeOperation extends Operation {
             return exists
                     ? new Operation.SetData(path, data, ANY_VERSION)
                     : new Operation.Create(
-                            path.value(), data, CreateMode.PERSISTENT, null, null, Set.of(CreateOption.PARENTS));
+                            path.value(),
+                            NullableBytes.of(data),
+                            CreateMode.PERSISTENT,
+                            null,
+                            null,
+                            Set.of(CreateOption.PARENTS));
         }
 
         @Override

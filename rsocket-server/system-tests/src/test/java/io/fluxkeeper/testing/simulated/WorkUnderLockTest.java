@@ -29,7 +29,7 @@ import reactor.core.publisher.Sinks;
 class WorkUnderLockTest {
     private static final DistributedLock LOCK = DistributedLock.of("/lock");
 
-    private static <T> T crash(Object input) {
+    private static <T> Mono<T> crash(Object input) {
         throw new ExceptionInInitializerError("broken");
     }
 
