@@ -61,6 +61,13 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
 
+    <!-- Needed only by applications that use RecipeMetrics. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- Needed only by applications that give the client an observation registry. -->
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -6,6 +6,7 @@ open module io.fluxkeeper.client {
     requires transitive org.reactivestreams;
     requires transitive reactor.core;
     requires static micrometer.commons;
+    requires static micrometer.core;
     requires static micrometer.observation;
     requires com.fasterxml.jackson.dataformat.cbor;
     requires io.fluxkeeper.link;

@@ -1,5 +1,7 @@
 package io.fluxkeeper.spring.actuate;
 
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.RecipeMetrics;
 import io.fluxkeeper.spring.ConditionalOnFluxkeeper;
 import io.fluxkeeper.spring.ConnectionMonitor;
 import io.fluxkeeper.spring.config.PropertiesRebinder;
@@ -61,6 +63,11 @@ public final class FluxkeeperActuatorAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterBinder.class)
     static class Meters {
+        @Bean
+        RecipeMetrics fluxkeeperRecipeMetrics(FluxkeeperClient client) {
+            return new RecipeMetrics(client);
+        }
+
         @Bean
         ClientMetrics fluxkeeperMetrics(
                 ConnectionMonitor connection, Leadership leadership, PropertiesRebinder rebinder) {
