@@ -7,6 +7,7 @@ import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.Handover;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -67,7 +68,7 @@ final class Acquisition implements Subscription {
     }
 
     void start() {
-        HeldLocks held = HeldLocks.of(actual.currentContext());
+        HeldLocks held = HeldLocks.of(actual.currentContext(), spec);
         if (held != null && reenter(held)) {
             return;
         }
@@ -134,9 +135,32 @@ final class Acquisition implements Subscription {
     }
 
     private void contend(SessionId session) {
+        boolean noWait =
+                spec.isTryLock() && !isAssembled() && !TryLocks.of(client).isMissing();
+        if (noWait || !spec.isTryLock()) {
+            enqueue(session, noWait);
+            return;
+        }
+        await(
+                TryLocks.isBusy(client, spec),
+                busy -> {
+                    if (busy) {
+                        fail(timeoutError(Duration.ZERO));
+                    } else {
+                        enqueue(session, false);
+                    }
+                },
+                this::fail);
+    }
+
+    private boolean isAssembled() {
+        return assembled || Fallback.of(client).isNeeded();
+    }
+
+    private void enqueue(SessionId session, boolean noWait) {
         Contention next;
         try {
-            next = new Contention(LeaseTimer.of(client.inSession(session), session, spec.notice()));
+            next = new Contention(LeaseTimer.of(client.inSession(session), session, spec.notice()), noWait);
         } catch (IllegalArgumentException noticeTooLong) {
             fail(noticeTooLong);
             return;
@@ -156,11 +180,11 @@ final class Acquisition implements Subscription {
         private final LockAttempt attempt;
         private @Nullable Grant grant;
 
-        Contention(LeaseTimer timer) {
+        Contention(LeaseTimer timer, boolean noWait) {
             this.timer = timer;
-            this.attempt = assembled || Fallback.of(client).isNeeded()
+            this.attempt = isAssembled()
                     ? new AssembledLock(client, spec, timer, withCurator, this)
-                    : new ServiceLock(spec, timer, this);
+                    : new ServiceLock(spec, timer, noWait, this);
         }
 
         @Override
@@ -259,10 +283,17 @@ final class Acquisition implements Subscription {
             }
             ended = true;
         }
-        Handover.emit(actual, lease, () -> OwnZnodes.inBackground(lease.release()));
-        timeout.dispose();
-        waiting.dispose();
-        actual.onComplete();
+        try {
+            Handover.emit(actual, lease, () -> OwnZnodes.inBackground(lease.release()));
+            actual.onComplete();
+        } catch (Error fatal) {
+            OwnZnodes.inBackground(lease.release());
+            FatalErrors.report(actual, fatal);
+            throw fatal;
+        } finally {
+            timeout.dispose();
+            waiting.dispose();
+        }
     }
 
     @Override
