@@ -91,11 +91,17 @@ abstract class HoldingCommand extends ServiceCommand {
         return Cli.REFUSED;
     }
 
+    /** Whether the program's failure stops its background processes. */
+    boolean failsOver() {
+        return false;
+    }
+
     /** The exit code after the lock is lost; null to reacquire the lock and restart the program. */
     abstract @Nullable Integer exitCodeIfLost();
 
     @Override
     final int run(BlockingClient service) throws InterruptedException {
+        JobSupervisor.standBy();
         FluxkeeperClient client = service.forLongRunningCommand(sessionTimeout);
         Console console = environment().console();
         if (sessionTimeout != null && !sessionTimeout.equals(client.sessionTimeout())) {
@@ -114,12 +120,14 @@ abstract class HoldingCommand extends ServiceCommand {
             if (!ending.lost()) {
                 return ending.exitCode();
             }
-            console.printError("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
+            console.printError("lost the lock " + path.value() + ": " + command.get(0)
+                    + (ending.survivors().isEmpty() ? " was stopped" : " could not be stopped, and still runs"));
             lease.release().subscribe();
             Integer code = exitCodeIfLost();
             if (code != null || ending.stopped()) {
                 return code == null ? ending.exitCode() : code;
             }
+            ending.awaitSurvivors(); // or a second copy of the job would start beside them
         }
     }
 
@@ -178,14 +186,14 @@ abstract class HoldingCommand extends ServiceCommand {
                 .put("FLUXKEEPER_FENCE", Long.toString(lease.fence().number()));
         try {
             return new JobSupervisor(
-                            new JobSupervisor.Rules(grace, leavesBackground),
+                            new JobSupervisor.Rules(grace, leavesBackground, failsOver()),
                             lease,
                             client::leaseLeft,
                             console::printError)
                     .run(program, lossGrace);
         } catch (IOException notStarted) {
             console.printError(String.valueOf(notStarted.getMessage()));
-            return new JobSupervisor.Ending(NOT_STARTED, false, false);
+            return new JobSupervisor.Ending(NOT_STARTED, false, false, List.of());
         }
     }
 }

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
         description = {
             "Runs a command while this process is the elected leader, and exits with that command's exit code.",
             "The command is stopped before another process can lead, and restarted",
-            "when this process is elected again.",
+            "when this process is elected again. If the command fails, its background",
+            "processes are stopped, so that a standby takes over.",
             ""
         })
 final class LeadCommand extends HoldingCommand {
@@ -22,5 +23,10 @@ final class LeadCommand extends HoldingCommand {
     @Override
     @Nullable Integer exitCodeIfLost() {
         return null;
+    }
+
+    @Override
+    boolean failsOver() {
+        return true;
     }
 }

@@ -2,12 +2,14 @@ package io.fluxkeeper.server.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.core.process.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -171,5 +173,89 @@ class JobControlIT extends ShellScripts {
                 .isZero();
         awaitWorker();
         assertThat(workerRuns()).isTrue();
+    }
+
+    @Test
+    void aStandbyTakesOverFromAFailedCommandThatLeftAProcessBehind() throws Exception {
+        ChildProcess lead = startScript("exec fluxkeeper lead /l -- sh -c 'trap \"\" TERM; sh worker & exit 3'");
+        awaitWorker();
+        nextHolder().get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+        assertThat(workerRuns()).isFalse();
+        assertThat(lead.awaitExit(DEADLINE)).isEqualTo(3);
+    }
+
+    @Test
+    void aServerThatItsStartScriptLeftRunningStaysTheLeader() throws Exception {
+        startScript("exec fluxkeeper lead /l -- sh -c 'sh worker &'");
+        assertLockIsKeptUntilTheWorkerFinishes(QUIET);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INT", "TERM"})
+    void sigintFromKillReachesAJobOnATerminal(String handled) throws Exception {
+        write("job", "$SIG{%s} = sub { mkdir 'cleaned'; exit }; kill 'INT', getppid; sleep 20".formatted(handled));
+        Result terminal = script("""
+        until [ -e ended ]; do sleep 0.05; done |
+          { script -qec 'exec fluxkeeper lock /l -- perl job' /dev/null; echo $? > ended; }
+        """);
+        assertThat(directory.resolve("cleaned")).as(terminal.output()).exists();
+        assertThat(file("ended")).isEqualTo("130\n");
+    }
+
+    private void awaitContenders(int count) {
+        await().until(() -> client.raw().exists("/l").block(DEADLINE).numChildren() == count);
+    }
+
+    @Test
+    void aStandbySurvivesTheSignalsThatALeaderPassesOn() throws Exception {
+        Lease leader = nextHolder().get();
+        ChildProcess standby = startScript("exec fluxkeeper lead /l -- sh -c 'exit 7'");
+        awaitContenders(2);
+        for (String signal : List.of("HUP", "USR1", "USR2")) {
+            standby.signal(signal);
+        }
+        standby.awaitLine(line -> line.contains("waiting for /l"));
+        leader.release().block(DEADLINE);
+        assertThat(standby.awaitExit(DEADLINE)).isEqualTo(7);
+    }
+
+    @Test
+    void aStandbyEndsWithItsTerminal() throws Exception {
+        nextHolder().get();
+        ChildProcess terminal = startScript("exec script -qec 'exec fluxkeeper lead /l -- true' /dev/null");
+        awaitContenders(2);
+        terminal.signal("KILL");
+        awaitContenders(1);
+    }
+
+    /** Like sudo, the wrapper relays SIGTERM to a worker of another user, which the command line may not signal. */
+    private ChildProcess startWrappedWorker(String onSigterm) throws Exception {
+        assumeTrue(run("id", "-u").output().strip().equals("0"), "only root can start a process of another user");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        write("wrapper", """
+        $SIG{TERM} = sub { $> = 65534; kill 'TERM', $worker };
+        $worker = fork or exec qw(setpriv --reuid 65534 sh -c), 'trap "%s" TERM; . ./worker';
+        wait;
+        """.formatted(onSigterm));
+        ChildProcess lock =
+                startScript("exec setpriv --bounding-set -kill --inh-caps -kill fluxkeeper lock /l -- perl wrapper");
+        awaitWorker();
+        return lock;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"touch terminated; exit, perl was stopped", "touch terminated, perl could not be stopped"})
+    void aWrappedJobGetsSigtermWhenTheLockIsDeleted(String onSigterm, String message) throws Exception {
+        ChildProcess lock = startWrappedWorker(onSigterm);
+        client.raw().deleteSubtree("/l", true).block(DEADLINE);
+        assertThat(lock.awaitExit(DEADLINE)).isOne();
+        assertThat(file("terminated")).isNotNull();
+        assertThat(lock.output()).contains(message);
+    }
+
+    @Test
+    void theWatchdogStopsAWrappedJob() throws Exception {
+        startWrappedWorker("exit").signal("KILL");
+        await().until(() -> !workerRuns());
     }
 }

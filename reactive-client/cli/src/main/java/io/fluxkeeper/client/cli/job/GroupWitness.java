@@ -55,6 +55,10 @@ final class GroupWitness implements AutoCloseable {
         }
     }
 
+    boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
     /** Whether the whole group has just received the signal. Blocks briefly. */
     boolean hasReceived(String signal) {
         if (process == null || output == null) {

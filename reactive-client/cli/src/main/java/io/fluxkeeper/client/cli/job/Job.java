@@ -4,6 +4,7 @@ import io.fluxkeeper.link.process.SystemText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,9 @@ public final class Job {
     /** How long processes may take to disappear after SIGKILL. */
     static final Duration KILL_WAIT_MAX = Duration.ofSeconds(5);
 
+    /** How long a wrapper is spared from SIGKILL after SIGTERM, so that it can pass that signal on. */
+    private static final Duration RELAY_TIME = Duration.ofSeconds(1);
+
     private static final int SCANS_MAX = 100;
 
     /** The caller's {@code LC_ALL}, if the launcher has replaced it for this JVM. */
@@ -36,6 +40,9 @@ public final class Job {
 
     /** The descendants that this process had before, such as a shell's process substitutions. */
     private final Set<ProcessHandle> foreign;
+
+    /** The parents, such as {@code sudo}, of processes that this user may not signal, and when each got SIGTERM. */
+    private final Map<ProcessHandle, Long> wrappers = new HashMap<>();
 
     private Set<ProcessHandle> running;
 
@@ -121,13 +128,13 @@ public final class Job {
         return reaped;
     }
 
-    private static boolean runs(ProcessHandle process) {
+    static boolean runs(ProcessHandle process) {
         return process.isAlive() && !ProcFiles.isZombie(process);
     }
 
     /** Sends SIGTERM, and SIGKILL after the grace period. Waits for the job to end, even on an interrupted thread. */
     public void stop(Duration grace) {
-        scan().forEach(ProcessHandle::destroy);
+        terminate(scan());
         long start = System.nanoTime();
         boolean interrupted = false;
         for (List<ProcessHandle> left = scan();
@@ -135,7 +142,7 @@ public final class Job {
                         && System.nanoTime() - start < grace.plus(KILL_WAIT_MAX).toNanos();
                 left = scan()) {
             if (System.nanoTime() - start >= grace.toNanos()) {
-                left.forEach(ProcessHandle::destroyForcibly);
+                kill(left);
             }
             interrupted |= Thread.interrupted();
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -145,9 +152,28 @@ public final class Job {
         }
     }
 
+    /** Sends SIGTERM. */
+    void terminate(List<ProcessHandle> processes) {
+        for (ProcessHandle process : processes) {
+            if (!process.destroy()) {
+                process.parent().ifPresent(wrapper -> wrappers.putIfAbsent(wrapper, System.nanoTime()));
+            }
+        }
+    }
+
+    /** Sends SIGKILL. Callers repeat this, because a wrapper is spared at first. */
+    void kill(List<ProcessHandle> processes) {
+        for (ProcessHandle process : processes) {
+            Long relaysSince = wrappers.get(process);
+            if (relaysSince == null || System.nanoTime() - relaysSince >= RELAY_TIME.toNanos()) {
+                process.destroyForcibly();
+            }
+        }
+    }
+
     /** Sends a signal by name. Java itself can send only SIGTERM, which is also the fallback on systems without a shell. */
     static void signal(String name, List<ProcessHandle> processes) {
-        if (!name.equals("TERM") && !processes.isEmpty()) {
+        if (!processes.isEmpty()) {
             String ids = processes.stream().map(process -> " " + process.pid()).collect(Collectors.joining());
             try {
                 Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -s " + name + ids)

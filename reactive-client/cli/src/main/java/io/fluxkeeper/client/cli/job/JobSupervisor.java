@@ -27,15 +27,24 @@ public final class JobSupervisor {
     private static final Map<String, Integer> STOP_SIGNALS = Map.of("INT", Interruption.EXIT_CODE, "TERM", 143);
 
     private static final List<String> SIGNALS = List.of("INT", "TERM", "HUP", "USR1", "USR2", "ALRM");
+
+    /** Operators send these to every instance, for example to reload a configuration. */
+    private static final List<String> NOTIFICATIONS = List.of("HUP", "USR1", "USR2");
+
     private static final String WAKE_UP = "";
     private static final int EVENTS_MAX = 64;
     private static final int SIGNAL_EXIT_BASE = 128;
+    private static final int SIGNAL_NUMBER_MAX = 64;
+    private static final int HANG_UP_EXIT_CODE = 129;
     private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
     private static final int NAMED_PROCESSES_MAX = 5;
     private static final long NEVER = Long.MAX_VALUE;
 
     /** A second Ctrl-C within this time starts the grace period. */
     private static final Duration REPEAT_WINDOW = Duration.ofSeconds(2);
+
+    /** How long the processes that a failed leader has left behind may keep a standby waiting. */
+    private static final Duration FAILURE_GRACE_MAX = Duration.ofSeconds(5);
 
     /** An application that calls the command line as a library keeps its signals and its orphans. */
     private static volatile boolean ownsProcess;
@@ -45,16 +54,25 @@ public final class JobSupervisor {
      *
      * @param grace the time between a request to stop and SIGKILL, while the lock is held
      * @param leavesBackground whether the program's regular exit ends the job
+     * @param failsOver whether the program's failure stops its background processes, so that a standby can take over
      */
-    public record Rules(Duration grace, boolean leavesBackground) {}
+    public record Rules(Duration grace, boolean leavesBackground, boolean failsOver) {}
 
     /**
      * How a job has ended.
      *
      * @param lost whether the lock was lost while the job ran
      * @param stopped whether a signal has asked this process to end
+     * @param survivors the processes that could not be stopped after the lock was lost
      */
-    public record Ending(int exitCode, boolean lost, boolean stopped) {}
+    public record Ending(int exitCode, boolean lost, boolean stopped, List<ProcessHandle> survivors) {
+        /** Waits without a time limit, as for the job itself. */
+        public void awaitSurvivors() throws InterruptedException {
+            while (survivors.stream().anyMatch(Job::runs)) {
+                Thread.sleep(Job.POLL_INTERVAL.toMillis());
+            }
+        }
+    }
 
     private final Rules rules;
     private final Lease lease;
@@ -90,6 +108,23 @@ public final class JobSupervisor {
         ownsProcess = true;
     }
 
+    /** Ignores the signals that are meant for a job whenever none runs. A terminal that hangs up still ends this process. */
+    @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal, except on JDK 22 to 24
+    public static void standBy() {
+        if (!ownsProcess) {
+            return;
+        }
+        ProcessHandle self = ProcessHandle.current();
+        boolean hadTerminal = ProcFiles.areAvailable() ? ProcFiles.hasTerminal(self) : System.console() != null;
+        for (String signal : NOTIFICATIONS) {
+            Runnable unused = Signals.handle(signal, () -> {
+                if (signal.equals("HUP") && hadTerminal && !ProcFiles.hasTerminal(self)) {
+                    System.exit(HANG_UP_EXIT_CODE);
+                }
+            });
+        }
+    }
+
     /**
      * Runs the job to its end. An interrupt counts as SIGTERM, and is thrown once the job has ended.
      *
@@ -109,7 +144,7 @@ public final class JobSupervisor {
             witness = group;
             watchdog = guard;
             if (isLost()) {
-                return new Ending(0, true, false);
+                return new Ending(0, true, false, List.of());
             }
             Job job = new Job(program, marker, subreaper);
             CompletableFuture<?> unused = job.main().onExit().thenRun(() -> events.offer(WAKE_UP));
@@ -147,13 +182,14 @@ public final class JobSupervisor {
                 boolean deleted = left.compareTo(lossGraceMax.multipliedBy(3)) > 0;
                 if (deleted) {
                     notice("the lock's znode was deleted");
-                    killAt = elapsed();
-                } else {
-                    terminate(job, Collections.min(List.of(lossGraceMax, left.dividedBy(2))));
                 }
+                terminate(job, Collections.min(List.of(lossGraceMax, left.dividedBy(2))));
             }
-            if (exitedAt != NEVER && hasEnded(running) || elapsed() >= killAt && !kill(job) && lost) {
+            if (exitedAt != NEVER && hasEnded(job, running) || elapsed() >= killAt && !kill(job) && lost) {
                 break;
+            }
+            if (hasFailed(job)) {
+                failOver(job);
             }
             renewWatchdog(running);
             handle(nextEvent(), job);
@@ -161,7 +197,15 @@ public final class JobSupervisor {
         if (interrupted) {
             throw new InterruptedException();
         }
-        return new Ending(stopCode != null ? stopCode : lost ? 0 : job.main().exitValue(), lost, stopCode != null);
+        if (lost) {
+            // The caller must not queue again after a request to stop that came while the job ended.
+            events.forEach(signal -> stopCode = STOP_SIGNALS.getOrDefault(signal, stopCode));
+        }
+        return new Ending(
+                stopCode != null ? stopCode : lost ? 0 : job.main().exitValue(),
+                lost,
+                stopCode != null,
+                lost ? job.known() : List.of());
     }
 
     private boolean isLost() {
@@ -173,7 +217,7 @@ public final class JobSupervisor {
         if (!job.main().isAlive()) {
             exitedAt = Math.min(exitedAt, elapsed());
             // A shell's background processes ignore SIGINT, and nobody is left to stop them.
-            if (stopCode != null || job.main().exitValue() > SIGNAL_EXIT_BASE) {
+            if (stopCode != null || hasDiedOfSignal(job.main())) {
                 terminate(job, rules.grace);
             }
         }
@@ -186,8 +230,12 @@ public final class JobSupervisor {
         return job.scan();
     }
 
+    private static boolean hasDiedOfSignal(Process program) {
+        return program.exitValue() > SIGNAL_EXIT_BASE && program.exitValue() <= SIGNAL_EXIT_BASE + SIGNAL_NUMBER_MAX;
+    }
+
     /** Decides, after the program has exited, whether the remaining processes still need the lock. */
-    private boolean hasEnded(List<ProcessHandle> running) {
+    private boolean hasEnded(Job job, List<ProcessHandle> running) {
         if (running.isEmpty() || killAt != NEVER) {
             return running.isEmpty();
         }
@@ -198,10 +246,26 @@ public final class JobSupervisor {
             notice("warning: a daemon continues without the lock: ", describe(running));
             return true;
         }
-        if (elapsed() - exitedAt > SCAN_INTERVAL.toNanos()) {
+        if (!hasFailed(job) && elapsed() - exitedAt > SCAN_INTERVAL.toNanos()) {
             notice("keeping the lock for background processes (see --leave-background): ", describe(running));
         }
         return false;
+    }
+
+    private boolean hasFailed(Job job) {
+        return rules.failsOver
+                && exitedAt != NEVER
+                && stopCode == null
+                && job.main().exitValue() != 0;
+    }
+
+    /** Stops the rest of a failed job. A request to stop that arrives meanwhile gets the full grace period. */
+    private void failOver(Job job) {
+        notice("the command has failed; stopping its background processes: ", describe(job.known()));
+        terminate(job, rules.grace);
+        if (elapsed() - exitedAt >= FAILURE_GRACE_MAX.toNanos()) {
+            killAt = Math.min(killAt, elapsed());
+        }
     }
 
     private String nextEvent() {
@@ -215,21 +279,32 @@ public final class JobSupervisor {
 
     private void handle(String signal, Job job) {
         if (STOP_SIGNALS.containsKey(signal)) {
-            // The terminal has sent Ctrl-C to the job too. An interactive program may handle it and go on.
-            boolean typed = signal.equals("INT")
-                    && elapsed() >= insistsUntil
-                    && ProcFiles.isInForeground(ProcessHandle.current());
-            insistsUntil = elapsed() + REPEAT_WINDOW.toNanos();
-            stopCode = STOP_SIGNALS.get(signal);
-            terminated |= signal.equals("TERM");
-            killAt = typed ? killAt : Math.min(killAt, elapsed() + rules.grace.toNanos());
-            Job.signal(signal, lacking(typed || groupHas(signal), job.scan()));
+            stop(signal, job);
         } else if (!signal.equals(WAKE_UP)) {
             Job.signal(
                     signal,
                     lacking(
                             groupHas(signal),
                             job.main().isAlive() ? List.of(job.main().toHandle()) : job.scan()));
+        }
+    }
+
+    private void stop(String signal, Job job) {
+        boolean foreground = signal.equals("INT") && ProcFiles.isInForeground(ProcessHandle.current());
+        // Only the witness can tell Ctrl-C from `kill -INT`, which reaches no other process.
+        boolean groupHasIt = witness != null && witness.isRunning() ? groupHas(signal) : foreground;
+        // An interactive program may handle Ctrl-C and go on.
+        boolean typed = foreground && groupHasIt && elapsed() >= insistsUntil;
+        insistsUntil = elapsed() + REPEAT_WINDOW.toNanos();
+        stopCode = STOP_SIGNALS.get(signal);
+        killAt = typed ? killAt : Math.min(killAt, elapsed() + rules.grace.toNanos());
+        List<ProcessHandle> targets = lacking(groupHasIt, job.scan());
+        // A job that does not handle SIGINT would ignore it, or die without its cleanup.
+        if (signal.equals("TERM") || !groupHasIt && targets.stream().allMatch(ProcFiles::lacksSigintHandler)) {
+            terminated = true;
+            job.terminate(targets);
+        } else {
+            Job.signal(signal, targets);
         }
     }
 
@@ -247,22 +322,19 @@ public final class JobSupervisor {
         killAt = Math.min(killAt, elapsed() + grace.toNanos());
         if (!terminated) {
             terminated = true;
-            Job.signal("TERM", lacking(groupHas("TERM"), job.scan()));
+            job.terminate(lacking(groupHas("TERM"), job.scan()));
         }
     }
 
     /** Sends SIGKILL. Returns false once that has had no effect for too long, as with another user's processes. */
     private boolean kill(Job job) {
+        terminate(job, Duration.ZERO); // a wrapper can pass on SIGTERM, but not SIGKILL
         List<ProcessHandle> running = job.scan();
         String names = describe(running);
-        running.forEach(ProcessHandle::destroyForcibly);
+        job.kill(running);
         boolean hopeful = elapsed() - killAt < Job.KILL_WAIT_MAX.toNanos();
         if (!running.isEmpty()) {
-            notice(
-                    !hopeful
-                            ? "warning: cannot kill "
-                            : terminated || stopCode != null ? "killing what did not end in time: " : "killing ",
-                    names);
+            notice(!hopeful ? "warning: cannot kill " : "killing what did not end in time: ", names);
         }
         return hopeful;
     }

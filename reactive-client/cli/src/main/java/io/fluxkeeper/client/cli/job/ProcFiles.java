@@ -16,8 +16,12 @@ final class ProcFiles {
     private static final int STATE = 0;
     private static final int GROUP = 2;
     private static final int SESSION = 3;
+    private static final int TERMINAL = 4;
     private static final int TERMINAL_GROUP = 5;
     private static final int THREADS = 17;
+    private static final int CAUGHT_SIGNALS = 31;
+
+    private static final long SIGINT_BIT = 2;
 
     private ProcFiles() {}
 
@@ -34,6 +38,21 @@ final class ProcFiles {
     static boolean isInForeground(ProcessHandle process) {
         String group = stat(process, GROUP);
         return !group.isEmpty() && group.equals(stat(process, TERMINAL_GROUP));
+    }
+
+    static boolean areAvailable() {
+        return !stat(ProcessHandle.current(), STATE).isEmpty();
+    }
+
+    /** Whether the process has a controlling terminal, which it loses when that hangs up. */
+    static boolean hasTerminal(ProcessHandle process) {
+        String terminal = stat(process, TERMINAL);
+        return !terminal.isEmpty() && !terminal.equals("0");
+    }
+
+    static boolean lacksSigintHandler(ProcessHandle process) {
+        String caught = stat(process, CAUGHT_SIGNALS);
+        return !caught.isEmpty() && (Long.parseUnsignedLong(caught) & SIGINT_BIT) == 0;
     }
 
     /** Whether the process belongs to another process group than this one. */

@@ -4,7 +4,12 @@
 # Each line of input has the seconds that the lock is safe for, and the ids of the job's processes.
 trap '' HUP INT QUIT TERM TSTP TTIN TTOU USR1 USR2 ALRM
 ROUNDS_MAX=20
+RELAY_SECONDS=1
 EXIT_FIRED=3
+
+children() {
+  cat /proc/"$1"/task/*/children || pgrep -P "$1"
+}
 
 seconds=$2 known=
 while read -r -t "$seconds" next processes; do
@@ -20,10 +25,27 @@ for ((round = 0; round < ROUNDS_MAX; round++)); do
     [[ $stopped == *" $process "* ]] && continue
     kill -STOP "$process"
     stopped+="$process "
-    known+=" $(cat /proc/"$process"/task/*/children || pgrep -P "$process")"
+    known+=" $(children "$process")"
   done
   [ "$stopped" != "$before" ] || break
 done
-# shellcheck disable=SC2086 # a list of numbers
-kill -KILL $stopped
+
+# Another user's process can be reached only through its parent, such as sudo, which passes SIGTERM on.
+wrappers=' ' others=
+for process in $stopped; do
+  for child in $(children "$process"); do
+    kill -0 "$child" || wrappers+="$process "
+  done
+  [[ $wrappers == *" $process "* ]] || others+=" $process"
+done
+# shellcheck disable=SC2086 # lists of numbers
+{
+  kill -KILL $others
+  if [ "$wrappers" != ' ' ]; then
+    kill -TERM $wrappers
+    kill -CONT $wrappers
+    sleep "$RELAY_SECONDS"
+    kill -KILL $wrappers
+  fi
+}
 exit "$EXIT_FIRED"
