@@ -1,5 +1,8 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.WithData;
 import java.io.InputStream;
 import java.io.Reader;
@@ -27,9 +30,9 @@ final class NonValues {
             List.of(Publisher.class, Flow.Publisher.class, Future.class, CompletionStage.class);
     private static final List<Class<?>> UNREAD = List.of(InputStream.class, Reader.class, BaseStream.class);
 
-    /** The API types that applications store on purpose. Listed by name, because the recipes depend on this package. */
-    private static final Set<String> API_VALUES = Set.of(
-            "Zxid", "ChangePosition", "ZnodePath", "SessionId", "PeerId", "ServiceInstance", "Share", "Progress");
+    /** In the place of a value, these were meant as options of the write, which would silently not apply. */
+    private static final Set<Class<?>> OPTIONS =
+            Set.of(Acl.class, CreateMode.class, CreateOption.class, CreateSpec.class);
 
     private NonValues() {}
 
@@ -38,12 +41,25 @@ final class NonValues {
         if (value == null || value instanceof Optional) {
             throw invalid(String.valueOf(value), "pass a null byte array to store no data");
         }
-        rejectType(value.getClass(), "");
-        elementsOf(value).stream()
+        Class<?> type = value.getClass();
+        rejectType(type, "");
+        if (isApiType(type) && value instanceof WithData) {
+            throw mistaken(type.getName(), "only a result that includes data can be copied");
+        }
+        if (isApiType(type) && !(value instanceof Record || value instanceof Enum)) {
+            throw mistaken(type.getName(), "write the value that it provides");
+        }
+        List<? extends Class<?>> elements = elementsOf(value).stream()
                 .filter(Objects::nonNull)
                 .map(Object::getClass)
                 .distinct()
-                .forEach(type -> rejectType(type, "a collection of "));
+                .toList();
+        elements.forEach(element -> rejectType(element, "a collection of "));
+        boolean acl = !(value instanceof Map) && elements.size() == 1 && elements.contains(Acl.class);
+        if (acl || OPTIONS.contains(type)) {
+            throw mistaken(
+                    acl ? "an ACL" : type.getName(), "pass modes and ACLs as in create(value, spec -> spec.acl(acl))");
+        }
     }
 
     private static Collection<?> elementsOf(Object value) {
@@ -75,19 +91,17 @@ final class NonValues {
         if (type.isSynthetic()) {
             return "pass the value before the options, or use Setting.update to compute a value";
         }
-        if (!isApiType(type) || API_VALUES.contains(type.getSimpleName())) {
-            return null;
-        }
-        return (WithData.class.isAssignableFrom(type)
-                        ? "only a single result that includes data can be copied"
-                        : "pass modes and ACLs as in create(value, spec -> spec.acl(acl))")
-                + ". To store the object itself, pass ZnodeData.json(object)";
+        return null;
     }
 
     static boolean isApiType(Class<?> type) {
         String name = type.getName();
         return Modifier.isPublic(type.getModifiers())
                 && (name.startsWith("io.fluxkeeper.client.") || name.startsWith("io.fluxkeeper.core."));
+    }
+
+    private static IllegalArgumentException mistaken(String given, String advice) {
+        return invalid(given, advice + ". To store the object itself, pass ZnodeData.json(object)");
     }
 
     private static IllegalArgumentException invalid(String given, String advice) {

@@ -14,6 +14,8 @@ import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.config.Setting;
 import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
@@ -135,7 +137,7 @@ class ValueConversionTest {
     void otherArgumentsAreRejected() {
         withClient((ensemble, client) -> {
             ZnodeHandle znode = client.at("/a");
-            Stat stat = ensemble.await(znode.put("x"));
+            ensemble.await(znode.put("x"));
             TreeEvent withoutData =
                     ensemble.await(client.observe(ObserveSpec.znode("/a")).elementAt(1));
             for (Object value : List.of(
@@ -143,7 +145,6 @@ class ValueConversionTest {
                     CreateSpec.of("/a"),
                     List.of(Acl.OPEN),
                     new Acl[] {Acl.OPEN},
-                    stat,
                     znode,
                     withoutData,
                     Optional.empty(),
@@ -163,6 +164,28 @@ class ValueConversionTest {
                             .hasMessageContaining("must be bytes, text or a plain object");
                 }
             }
+        });
+    }
+
+    @Test
+    void theDataTypesOfTheApiAreValues() {
+        withClient((ensemble, client) -> {
+            ZnodeHandle znode = client.at("/a");
+            Stat stat = ensemble.await(znode.put("x"));
+            TreeEvent event =
+                    ensemble.await(client.observe(ObserveSpec.znode("/a")).elementAt(1));
+            for (Object value : List.of(
+                    Map.of("type", EventType.CREATED, "stat", stat),
+                    Map.of("mode", CreateMode.EPHEMERAL, "acl", Acl.OPEN),
+                    List.of(EventType.DELETED),
+                    List.of(event),
+                    new Stat[] {stat},
+                    ErrorCode.NO_NODE,
+                    stat)) {
+                assertThat(ensemble.await(znode.put(value).then(znode.get())).data())
+                        .isEqualTo(ZnodeData.json(value));
+            }
+            assertThat(ensemble.await(znode.value(Stat.class))).isEqualTo(stat);
         });
     }
 }
