@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in creation order. Only the front of
+ * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in the order of their numbers. Only the front of
  * the queue is kept, because whether an entry holds the lock does not depend on later waiters.
  */
 final class LockQueueView {
@@ -36,16 +36,19 @@ final class LockQueueView {
     private static final String PERMIT = "-permit-";
     private static final String LATCH = "latch-";
     private static final String LEASE = "lease-";
-    private static final Comparator<LockZnode> ORDER = Comparator.comparing(
-                    (LockZnode nodeName) -> nodeName.stat.czxid())
-            .thenComparing(nodeName -> nodeName.name);
+
+    /** When Curator downgrades a write lock, it creates the read lock later than the waiters, but with the write lock's number. */
+    private static final Comparator<LockZnode> ORDER = Comparator.comparingInt(LockZnode::position)
+            .thenComparing(node -> node.stat.czxid())
+            .thenComparing(LockZnode::name);
 
     /**
      * A lock znode.
      *
      * @param kind the part of the znode's name before the sequence number
+     * @param position the sequence number relative to that of another znode, because the numbers wrap around
      */
-    private record LockZnode(String name, String kind, byte @Nullable [] data, Stat stat) {
+    private record LockZnode(String name, String kind, int position, byte @Nullable [] data, Stat stat) {
         boolean isShared() {
             return SHARED.stream().anyMatch(kind::endsWith);
         }
@@ -74,6 +77,7 @@ final class LockQueueView {
 
     private final int max;
     private long size;
+    private int firstNumber;
 
     /** @param max how many entries to keep */
     LockQueueView(int max) {
@@ -103,7 +107,12 @@ final class LockQueueView {
     /** Adds a child for which {@link #isLockZnode} holds. */
     void add(ListedChild child) {
         String kind = NUMBERED.matcher(child.name()).replaceFirst("$1");
-        LockZnode node = new LockZnode(child.name(), kind, child.data(), Listings.stat(child));
+        LockNodeName known = LockNodeName.of(child.name());
+        int number = known != null
+                ? known.number()
+                : (int) Long.parseLong(child.name().substring(kind.length()));
+        firstNumber = size == 0 ? number : firstNumber;
+        LockZnode node = new LockZnode(child.name(), kind, number - firstNumber, child.data(), Listings.stat(child));
         size++;
         first.add(node);
         if (kind.endsWith(PERMIT)) {
@@ -146,7 +155,7 @@ final class LockQueueView {
             permitLimit = parsed == null ? permitLimit : Math.min(permitLimit, parsed.permitLimit());
             boolean holds = nodeName.kind.endsWith(PERMIT)
                     ? isGranted(nodeName, permitLimit - i, permitNodes)
-                    : i == 0 || nodeName.isShared() && !exclusive;
+                    : i == 0 || nodeName.isShared() && (!exclusive || nodeName.position == nodeNames.get(0).position);
             exclusive |= !nodeName.isShared();
             participants.add(nodeName.place(holds));
         }

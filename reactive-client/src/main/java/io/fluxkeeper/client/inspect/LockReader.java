@@ -1,9 +1,11 @@
 package io.fluxkeeper.client.inspect;
 
+import io.fluxkeeper.core.layout.LockDirectory;
 import io.fluxkeeper.core.protocol.ServerReply.Listed;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -36,6 +38,15 @@ public final class LockReader {
     public static Contenders ofEphemeral(Stat stat, byte @Nullable [] data) {
         return new Contenders(
                 List.of(new Participant(Participant.State.HOLDS, stat, LockQueueView.holderName(data), "")), 1);
+    }
+
+    /** Returns the nearest ancestor that remains when a lock is free and the znodes that it created are deleted. */
+    public static ZnodePath lastingAncestor(ZnodePath lock) {
+        ZnodePath ancestor = lock;
+        while (LockDirectory.startsTemporary(ancestor.value(), lock)) {
+            ancestor = Objects.requireNonNull(ancestor.parent());
+        }
+        return ancestor;
     }
 
     /** Reads all children, because they are listed by name and the holder's name need not come first. Stops at the elements of a queue, of which there may be very many. */

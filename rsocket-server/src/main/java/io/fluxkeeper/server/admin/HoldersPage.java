@@ -2,6 +2,7 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.inspect.LockReader;
 import io.fluxkeeper.client.inspect.Participant;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +22,18 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
-        return new LockReader(new ReplicaLister(adminQuery, CHILDREN_MAX), ITEMS_MAX)
-                .read(query.znode("path"))
-                .map(lock -> json(lock.first(), lock.size()));
+        ZnodePath path = query.znode("path");
+        ReplicaLister lister = new ReplicaLister(adminQuery, CHILDREN_MAX);
+        return new LockReader(lister, ITEMS_MAX)
+                .read(path)
+                .map(lock -> json(lock.first(), lock.size()))
+                // A free lock has no znode. Only a missing ancestor that it would have left shows that the path is
+                // wrong.
+                .onErrorResume(
+                        lister::isMissing,
+                        free -> new ReplicaLister(adminQuery, Integer.MAX_VALUE)
+                                .list(LockReader.lastingAncestor(path), null, 1, false)
+                                .map(exists -> json(List.of(), 0)));
     }
 
     private static AdminResponse json(List<Participant> participants, long count) {

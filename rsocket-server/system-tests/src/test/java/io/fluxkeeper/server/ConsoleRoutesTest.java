@@ -148,6 +148,7 @@ class ConsoleRoutesTest {
                 .flatMap(i -> client.raw().create("/line/a-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL))
                 .blockLast(SOON);
 
+        assertThat(done("GET", "/holders?path=/line/free", null).get("items")).isEmpty();
         JsonNode line = done("GET", "/holders?path=/line", null);
         assertThat(line.at("/items/0/name").asText()).isEqualTo("first");
         assertThat(line.findValuesAsText("holds"))

@@ -80,6 +80,9 @@ final class HoldersCommand extends ServiceCommand {
         ServerReply.Existence found = service.await(client.raw().existence(path.value(), Freshness.linearizable()));
         Stat stat = found.stat();
         if (stat == null) {
+            if (service.awaitEnd(FreeLocks.mayInclude(client, path, service.timeout()))) {
+                return showFree(service);
+            }
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, path.value(), path + " does not exist"));
         }
@@ -99,12 +102,12 @@ final class HoldersCommand extends ServiceCommand {
                     new RecipeSurvey(lister, limits, znode -> ReservedZnodes.contain(client.root(), znode));
             return showSubtree(service, service.awaitEnd(survey.run(path)));
         } catch (NoNodeException released) {
-            if (recursive) {
-                throw released;
-            }
-            // A lock's path is deleted together with its last contender, so the lock has just become free.
-            return showLock(service, new LockReader.Contenders(List.of(), 0));
+            return showFree(service);
         }
+    }
+
+    private int showFree(BlockingClient service) throws InterruptedException {
+        return recursive ? Cli.OK : showLock(service, new LockReader.Contenders(List.of(), 0));
     }
 
     private int showLock(BlockingClient service, LockReader.Contenders lock) throws InterruptedException {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 
 /** Tests listing connected clients and lock holders, for both protocols and their recipes. */
 @Timeout(180)
@@ -239,5 +240,46 @@ class ClientsCommandTest {
         }
         assertThat(commands.run("--token-file", token, "clients").code()).isZero();
         assertThat(commands.run("peers").code()).isZero();
+    }
+
+    @Test
+    void holdersFollowsCuratorsDowngradeOfAWriteLock() throws Exception {
+        InterProcessReadWriteLock lock =
+                new InterProcessReadWriteLock(curator(), "/rw", "curator".getBytes(StandardCharsets.UTF_8));
+        lock.writeLock().acquire();
+        DistributedLock.of(LockSpec.exclusive("/rw").heldBy("next"))
+                .acquire(client())
+                .subscribe();
+        await().atMost(SOON).until(() -> holders("/rw").size() == 2);
+        lock.readLock().acquire();
+        assertThat(holders("/rw")).containsExactly("holds curator", "holds curator", "waits next");
+        lock.writeLock().release();
+        assertThat(holders("/rw")).containsExactly("holds curator", "waits next");
+    }
+
+    @Test
+    void aFreeLockHasNoHolders() throws Exception {
+        FluxkeeperClient client = client();
+        for (String path : List.of("/top", "/locks/a", "/locks/deep/a")) {
+            DistributedLock.of(path).acquire(client).flatMap(Lease::release).block(SOON);
+            await().atMost(SOON).until(() -> client.raw().exists(path).block(SOON) == null);
+            assertThat(holders(path)).isEmpty();
+            assertThat(commands.run("holders", path).lines())
+                    .singleElement()
+                    .asString()
+                    .startsWith("STATE");
+            assertThat(commands.run("holders", "-R", path).code()).isZero();
+        }
+        assertThat(commands.run("holders", "/lokcs/a").err()).contains("NO_NODE");
+        assertThat(commands.run("holders", "/tpo").err()).contains("NO_NODE");
+
+        // The change log keeps 128 MiB.
+        Flux.range(0, 140)
+                .concatMap(any -> client.at("/busy").put(new byte[1_000_000]))
+                .blockLast(SOON);
+        await().atMost(SOON).until(() -> commands.run("history", "/top").code() != 0);
+        assertThat(holders("/top")).isEmpty();
+        assertThat(holders("/locks/a")).isEmpty();
+        assertThat(commands.run("holders", "/lokcs/a").err()).contains("NO_NODE");
     }
 }
