@@ -9,11 +9,10 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,9 @@ final class SequenceCounters {
     /** The leading zero tells a sequence number from a timestamp. */
     private static final Pattern NUMBERED = Pattern.compile("[^0-9](0[0-9]{9})$");
 
+    /** A name that has only digits, and so many of them, is more likely a telephone or account number. */
+    private static final int BARE_NUMBER_MAX = 9_999_999;
+
     private static final int PENDING_MAX = 10_000;
     private static final int IN_FLIGHT_MAX = 16;
 
@@ -36,12 +38,23 @@ final class SequenceCounters {
 
     private final FluxkeeperClient target;
     private final Console console;
-    private final Map<ZnodePath, Integer> pending = new HashMap<>();
+    private final Map<ZnodePath, Counter> pending = new HashMap<>();
 
-    /** The pending znodes that have numbered children, and so are unusable without their counter. */
-    private final Set<ZnodePath> numbered = new HashSet<>();
+    private ZnodePath latest = ZnodePath.ROOT;
 
     private volatile boolean failed;
+
+    /** What is known about one znode's counter. */
+    private static final class Counter {
+        /** The source's counter; 0 if the source does not state it. */
+        int stated;
+
+        /** The counter that the children's names suggest. Any name can end in digits, so this never fails a copy. */
+        int guessed;
+
+        /** Whether a child has a number that the stated counter has given out. */
+        boolean inUse;
+    }
 
     SequenceCounters(FluxkeeperClient target, Console console) {
         this.target = target;
@@ -59,14 +72,19 @@ final class SequenceCounters {
 
     /** Records a copied znode. Its name counts too, because its parent's counter may not be part of the copy. */
     void add(ZnodePath path, int counter) {
+        latest = path;
         if (counter > 0) {
-            pending.merge(path, counter, Math::max);
+            Counter own = pending.computeIfAbsent(path, any -> new Counter());
+            own.stated = Math.max(own.stated, counter);
         }
         Matcher name = NUMBERED.matcher(path.value());
         if (name.find()) {
-            ZnodePath parent = Objects.requireNonNull(path.parent());
-            pending.merge(parent, Integer.parseInt(name.group(1)) + 1, Math::max);
-            numbered.add(parent);
+            int number = Integer.parseInt(name.group(1));
+            Counter parent = pending.computeIfAbsent(Objects.requireNonNull(path.parent()), any -> new Counter());
+            parent.inUse |= number < parent.stated;
+            if (number <= BARE_NUMBER_MAX || !path.name().equals(name.group(1))) {
+                parent.guessed = Math.max(parent.guessed, number + 1);
+            }
         }
     }
 
@@ -75,28 +93,43 @@ final class SequenceCounters {
         return failed;
     }
 
+    /** Keeps the counters on the way to the latest znode, because more of their children may follow. */
     Mono<Void> raiseIfMany() {
-        return Mono.defer(() -> pending.size() < PENDING_MAX ? Mono.empty() : raiseAll());
+        return Mono.defer(
+                () -> pending.size() < PENDING_MAX ? Mono.empty() : raiseWhere(path -> !path.contains(latest)));
     }
 
     /** Raises the recorded counters, and prints those that cannot be raised. */
     Mono<Void> raiseAll() {
+        return raiseWhere(path -> true);
+    }
+
+    private Mono<Void> raiseWhere(Predicate<ZnodePath> due) {
         return Flux.defer(() -> Flux.fromIterable(pending.entrySet()))
-                .flatMap(
-                        wanted -> raise(wanted.getKey(), wanted.getValue()).map(why -> Map.entry(wanted.getKey(), why)),
-                        IN_FLIGHT_MAX)
+                .filter(each -> due.test(each.getKey()))
+                .flatMap(each -> restore(each.getKey(), each.getValue()), IN_FLIGHT_MAX)
                 .publishOn(Schedulers.boundedElastic())
-                .doOnNext(problem -> {
-                    if (numbered.contains(problem.getKey())) {
+                .doOnNext(console::printError)
+                .then(Mono.fromRunnable(() -> pending.keySet().removeIf(due)));
+    }
+
+    /** Completes empty, or emits a message for the user. */
+    private Mono<String> restore(ZnodePath path, Counter counter) {
+        Mono<String> stated = counter.stated == 0
+                ? Mono.empty()
+                : raise(path, counter.stated).map(why -> {
+                    if (counter.inUse) {
                         failed = true;
                     }
-                    console.printError("the sequence counter of " + problem.getKey()
-                            + " was not restored, so sequential names will repeat: " + problem.getValue());
-                })
-                .then(Mono.fromRunnable(() -> {
-                    pending.clear();
-                    numbered.clear();
-                }));
+                    return "the sequence counter of " + path + " was not restored, so sequential names will repeat: "
+                            + why;
+                });
+        return counter.guessed <= counter.stated
+                ? stated
+                : stated.switchIfEmpty(raise(path, counter.guessed)
+                        .map(why -> "warning: if the children of " + path
+                                + " are sequential, their names will repeat, because its counter was not raised: "
+                                + why));
     }
 
     /** Completes empty, or emits why the counter cannot be raised. */

@@ -183,4 +183,29 @@ class ExportCommandTest {
         assertThat(shell.run("export", "/plain").err()).contains("ACLs are left out");
         assertThat(shell.run("export", "--acl", "/").err()).contains("users, quotas", "become persistent");
     }
+
+    @Test
+    void aNameThatOnlyLooksSequentialFailsNoCopy() {
+        shell.run("create", "/phones", "--acl", "world:anyone:cr");
+        assertThat(shell.withInput("{\"path\":\"/phones/0612345678\"}", "import", "-"))
+                .isEqualTo(new CommandLines.Run(0, "1 znodes\n", ""));
+        for (String name : List.of("tel-0612345678", "0000000042")) {
+            assertThat(shell.withInput("{\"path\":\"/phones/" + name + "\"}", "import", "-")
+                            .code())
+                    .isZero();
+        }
+        assertThat(shell.run("cp", "/phones/0612345678", "/phones/fax-0612345678")
+                        .code())
+                .isZero();
+    }
+
+    @Test
+    void aStatedCounterThatCannotBeRestoredFailsTheImport() {
+        CommandLines.Run run = shell.withInput("""
+        {"path":"/items","sequence":500000,"acl":"world:anyone:cdrw"}
+        {"path":"/items/item-0000499999"}
+        """, "import", "-");
+        assertThat(run.code()).isOne();
+        assertThat(run.err()).contains("the sequence counter of /items was not restored");
+    }
 }
