@@ -3,7 +3,6 @@ package io.fluxkeeper.client.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jline.reader.EndOfFileException;
@@ -25,6 +24,8 @@ import picocli.CommandLine.Option;
             ""
         })
 final class ShellCommand extends ServiceCommand {
+    static final List<String> EXIT_WORDS = List.of("exit", "quit");
+
     private static final String PROMPT = "fluxkeeper> ";
     private static final String HISTORY_FILE = ".fluxkeeper_history";
 
@@ -33,9 +34,6 @@ final class ShellCommand extends ServiceCommand {
             Pattern.compile("set( [-+][eEuxo]+| errexit| nounset| pipefail| xtrace)+( #.*)?");
 
     private static final Pattern ERROR_OPTION = Pattern.compile("([-+])[Eux]*(e|o errexit)");
-
-    /** A backslash at the end of a word stays literal, as in {@code C:\}. */
-    private static final Pattern CONTINUED = Pattern.compile("\\s*[^#\\s].*\\s\\\\");
 
     @Option(
             names = {"-e", "--stop-on-error"},
@@ -108,14 +106,10 @@ final class ShellCommand extends ServiceCommand {
     }
 
     /** Runs the command lines until exit or end of input, and returns the exit code of the last command. */
-    private int run(Source lines, Console console) throws IOException, InterruptedException {
+    private int run(ContinuedLines.Source source, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
-        int number = 0;
+        ContinuedLines lines = new ContinuedLines(source);
         for (String line = lines.next(); line != null; line = lines.next()) {
-            number++;
-            for (; CONTINUED.matcher(line).matches(); number++) {
-                line = line.substring(0, line.length() - 1) + Objects.requireNonNullElse(lines.next(), "");
-            }
             List<String> words = List.of();
             try {
                 words = ShellWords.of(line);
@@ -123,7 +117,7 @@ final class ShellCommand extends ServiceCommand {
                 console.printError(String.valueOf(wrong.getMessage()));
                 code = Cli.USAGE;
             }
-            if (words.equals(List.of("exit")) || words.equals(List.of("quit"))) {
+            if (words.size() == 1 && EXIT_WORDS.contains(words.get(0))) {
                 return code;
             }
             if (SHELL_OPTIONS.matcher(String.join(" ", words)).matches()) {
@@ -134,7 +128,7 @@ final class ShellCommand extends ServiceCommand {
                 code = runLine(words, console);
             }
             if (stopOnError && code != Cli.OK) {
-                console.printError("stopped at line " + number);
+                console.printError("stopped at line " + lines.number());
                 return code;
             }
             if (console.ending().get()) {
@@ -142,12 +136,6 @@ final class ShellCommand extends ServiceCommand {
             }
         }
         return code;
-    }
-
-    /** A source of command lines: the terminal or a pipe. */
-    private interface Source {
-        /** @return the next line, or null at end of input */
-        @Nullable String next() throws IOException, InterruptedException;
     }
 
     private int runLine(List<String> words, Console console) {

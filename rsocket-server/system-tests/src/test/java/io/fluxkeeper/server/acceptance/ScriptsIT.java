@@ -47,6 +47,10 @@ class ScriptsIT extends ShellScripts {
                 + " /config -- sh -c 'cat > app.conf; echo $FLUXKEEPER_TYPE $FLUXKEEPER_POSITION >> runs'");
         assertThat(file("app.conf")).as(watch.output()).isEqualTo("new");
         assertThat(file("runs")).matches("PRESENT \\d+:\\d+@\\w+\n");
+
+        succeeds("fluxkeeper watch --data --subtree --count 3 --from " + from
+                + " /config -- sh -c 'echo $FLUXKEEPER_TYPE >> types'");
+        assertThat(file("types")).isEqualTo("RESET\nPRESENT\nEXACT\n");
     }
 
     @Test
@@ -187,5 +191,13 @@ class ScriptsIT extends ShellScripts {
     @Test
     void theLauncherIgnoresCdpath() throws Exception {
         succeeds("cd '" + home + "'; CDPATH=.:/usr bin/fluxkeeper --version");
+    }
+
+    @Test
+    void aBackslashThatNoArgumentsFollowIsAValue() throws Exception {
+        write("puts", "put /a \\\nput /b \\\n  status\nput /c \\\ntext\nput /d \\\n\nput /e \\\n");
+        succeeds("fluxkeeper shell -e < puts");
+        assertThat(Stream.of("/a", "/b", "/c", "/d", "/e").map(this::get))
+                .containsExactly("\\", "status", "text", "\\", "\\");
     }
 }
