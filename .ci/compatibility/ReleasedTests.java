@@ -24,14 +24,19 @@ final class ReleasedTests implements TestExecutionListener {
     private static final int MESSAGE_LENGTH_MAX = 400;
 
     private final PrintStream results = System.out;
+    private final Predicate<String> excluded;
     private int passed;
     private int failed;
 
+    private ReleasedTests(Predicate<String> excluded) {
+        this.excluded = excluded;
+    }
+
     /** Arguments: TEST_CLASSES_DIRECTORY CLASSES_REGEX TESTS_REGEX EXCLUSIONS_FILE COMMIT */
     public static void main(String[] args) throws IOException {
-        ReleasedTests run = new ReleasedTests();
-        System.setOut(System.err);
         Predicate<String> excluded = exclusions(Path.of(args[3]), args[4]);
+        ReleasedTests run = new ReleasedTests(excluded);
+        System.setOut(System.err);
         Predicate<String> wanted = Pattern.compile(args[2]).asPredicate().and(excluded.negate());
         for (String name : testClasses(Path.of(args[0]))) {
             if (name.matches(args[1]) && !excluded.test(name)) {
@@ -91,12 +96,14 @@ final class ReleasedTests implements TestExecutionListener {
     /** An aborted test counts as failed, because it would be an exclusion without a reason. */
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        String name = test.getSource().orElse(null) instanceof MethodSource method ? nameOf(method) : test.getUniqueId();
+        // The rows of a parameterized test exist only while it runs, so an excluded row runs, but does not count.
+        String row = test.getUniqueIdObject().getLastSegment().getValue();
+        name += row.startsWith("#") ? row : "";
         if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
             passed += test.isTest() ? 1 : 0;
-        } else {
-            fail(
-                    test.getSource().orElse(null) instanceof MethodSource method ? nameOf(method) : test.getUniqueId(),
-                    result.getThrowable().orElseGet(AssertionError::new));
+        } else if (!excluded.test(name)) {
+            fail(name, result.getThrowable().orElseGet(AssertionError::new));
         }
     }
 
