@@ -100,6 +100,10 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
         ZnodePath path = lock.path();
         ensure(path, missing -> missing.equals(path) || !missing.parent().isRoot());
         Zxid directory = new Zxid(require(Acl.READ, path).czxid);
+        if (lock.noWait()) {
+            require(Acl.CREATE, path);
+            check(wasFree(lock), ErrorCode.NOT_EMPTY, path);
+        }
         boolean permit = lock.kind() == LockKind.PERMIT;
         String prefix = permit
                 ? LockNodeName.permitPrefix(directory, lock.permitsMax())
@@ -111,6 +115,20 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
             nodes.add(create(numbered(path, prefix), node));
         }
         return nodes.get(0);
+    }
+
+    private boolean wasFree(RecipeOperation.Lock lock) {
+        List<LockNodeName> ahead = tree.rowsBefore.entrySet().stream()
+                .filter(row -> row.getValue().owner != 0
+                        && lock.path().equals(ZnodePath.of(row.getKey()).parent()))
+                .map(row -> LockNodeName.of(row.getKey()))
+                .filter(Objects::nonNull)
+                .toList();
+        return ahead.stream().allMatch(node -> switch (lock.kind()) {
+            case EXCLUSIVE -> false;
+            case SHARED -> node.kind() == LockKind.SHARED;
+            case PERMIT -> ahead.size() + lock.permits() <= Math.min(lock.permitsMax(), node.permitLimit());
+        });
     }
 
     private OperationResult unlock(ZnodePath lock, Zxid token) {
@@ -148,7 +166,7 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
         require(Acl.DELETE, queue.ready());
         require(Acl.CREATE, queue.claims());
         if (!exists(queue.consumers())) {
-            insert(queue.consumers(), persistent(null, row(queue.claims()).acl));
+            insert(queue.consumers(), persistent(null, row(queue.claims()).acl), false);
         }
         ZnodePath consumer = queue.consumers().child(QueueLayout.consumerName(zxid));
         boolean isNeeded = children(queue.consumers()).isEmpty() && count(queue.ready()) + count(queue.delayed()) > 0;
@@ -329,9 +347,16 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
     }
 
     private OperationResult insert(ZnodePath path, NaiveTree.Row row) {
+        return insert(path, row, true);
+    }
+
+    private OperationResult insert(ZnodePath path, NaiveTree.Row row, boolean inherits) {
         row(path.parent()).creates++;
         row(path.parent()).pzxid = zxid.value();
         tree.rows.put(path.value(), row);
+        if (inherits) {
+            tree.inheritInRecipe(path);
+        }
         tree.happened(ChangeType.CREATED, path.value(), row);
         return new OperationResult.Created(path, tree.stat(path.value()));
     }

@@ -15,6 +15,7 @@ import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.watch.WatchRegistry;
 import io.fluxkeeper.client.watch.WatchSubscription;
@@ -49,6 +50,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 /**
  * A client's session with the ensemble, from the first connection until it is closed or expires. A client built with
@@ -284,7 +286,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** Like {@link #inOrder(ZnodePath, Mono)}; see {@link WriteSequence#expectsOneWrite}. */
     public <T> Mono<T> inOrder(ZnodePath path, BooleanSupplier expectsOneWrite, Mono<T> steps) {
         // The steps have their own subscriber, so that a caller without demand cannot stall the client.
-        return Mono.create(sink -> {
+        return FatalErrors.guard(Mono.create(sink -> {
             WriteSequence sequence = new WriteSequence(path.value(), expectsOneWrite);
             Disposable.Swap running = Disposables.swap();
             sink.onCancel(running);
@@ -297,7 +299,12 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
                                 null,
                                 Context.of(sink.contextView()).put(WriteSequence.class, sequence)));
             }
-        });
+        }));
+    }
+
+    /** Whether a subscriber with this context is one of the steps of {@link #inOrder(ZnodePath, Mono)}. */
+    public static boolean isInSequence(ContextView context) {
+        return context.hasKey(WriteSequence.class);
     }
 
     private <R> Mono<R> observed(Routes.Route<?, R> route, Mono<R> call) {

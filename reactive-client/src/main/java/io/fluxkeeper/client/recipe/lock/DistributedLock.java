@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Children;
+import io.fluxkeeper.client.recipe.support.RecipeMeters;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ public final class DistributedLock {
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
-        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context)));
+        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context, spec)));
     }
 
     private <T> Flux<T> using(
@@ -79,7 +80,7 @@ public final class DistributedLock {
     public Mono<Lease> acquire(FluxkeeperClient client) {
         return Mono.defer(() -> {
             requireSession(client);
-            return new Mono<>() {
+            Mono<Lease> acquired = new Mono<>() {
                 @Override
                 public void subscribe(CoreSubscriber<? super Lease> actual) {
                     Acquisition acquisition = new Acquisition(client, spec, actual);
@@ -87,6 +88,7 @@ public final class DistributedLock {
                     acquisition.start();
                 }
             };
+            return RecipeMeters.of(client).timeLockWait(spec.parts().get(0).path(), acquired);
         });
     }
 
