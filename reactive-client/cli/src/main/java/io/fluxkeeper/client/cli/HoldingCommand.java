@@ -91,7 +91,7 @@ abstract class HoldingCommand extends ServiceCommand {
         return Cli.REFUSED;
     }
 
-    /** Whether the program's failure stops its background processes. */
+    /** Whether the program is a service, whose end stops its background processes. */
     boolean failsOver() {
         return false;
     }

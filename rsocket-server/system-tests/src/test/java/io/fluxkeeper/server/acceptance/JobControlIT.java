@@ -175,13 +175,15 @@ class JobControlIT extends ShellScripts {
         assertThat(workerRuns()).isTrue();
     }
 
-    @Test
-    void aStandbyTakesOverFromAFailedCommandThatLeftAProcessBehind() throws Exception {
-        ChildProcess lead = startScript("exec fluxkeeper lead /l -- sh -c 'trap \"\" TERM; sh worker & exit 3'");
+    @ParameterizedTest
+    @CsvSource({"exit 3, 3", "sleep 14, 0"})
+    void aStandbyTakesOverFromAServerThatLeftAProcessBehind(String server, int code) throws Exception {
+        ChildProcess lead =
+                startScript("exec fluxkeeper lead /l -- sh -c 'trap \"\" TERM; sh worker & " + server + "'");
         awaitWorker();
         nextHolder().get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
         assertThat(workerRuns()).isFalse();
-        assertThat(lead.awaitExit(DEADLINE)).isEqualTo(3);
+        assertThat(lead.awaitExit(DEADLINE)).isEqualTo(code);
     }
 
     @Test

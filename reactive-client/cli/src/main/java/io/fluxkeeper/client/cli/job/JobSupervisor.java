@@ -43,8 +43,11 @@ public final class JobSupervisor {
     /** A second Ctrl-C within this time starts the grace period. */
     private static final Duration REPEAT_WINDOW = Duration.ofSeconds(2);
 
-    /** How long the processes that a failed leader has left behind may keep a standby waiting. */
+    /** How long the processes that an ended service has left behind may keep a standby waiting. */
     private static final Duration FAILURE_GRACE_MAX = Duration.ofSeconds(5);
+
+    /** A program that succeeds this soon after starting a process is a start script, and that process is the service. */
+    private static final Duration START_SCRIPT_TIME_MAX = Duration.ofSeconds(10);
 
     /** An application that calls the command line as a library keeps its signals and its orphans. */
     private static volatile boolean ownsProcess;
@@ -54,7 +57,7 @@ public final class JobSupervisor {
      *
      * @param grace the time between a request to stop and SIGKILL, while the lock is held
      * @param leavesBackground whether the program's regular exit ends the job
-     * @param failsOver whether the program's failure stops its background processes, so that a standby can take over
+     * @param failsOver whether the service's end stops its background processes, so that a standby can take over
      */
     public record Rules(Duration grace, boolean leavesBackground, boolean failsOver) {}
 
@@ -93,6 +96,7 @@ public final class JobSupervisor {
     private long scannedAt;
     private long insistsUntil;
     private long exitedAt = NEVER;
+    private long serviceEndedAt = NEVER;
     private long killAt = NEVER;
 
     /** @param sessionLeft the time until another client could acquire the lock */
@@ -185,10 +189,13 @@ public final class JobSupervisor {
                 }
                 terminate(job, Collections.min(List.of(lossGraceMax, left.dividedBy(2))));
             }
-            if (exitedAt != NEVER && hasEnded(job, running) || elapsed() >= killAt && !kill(job) && lost) {
+            if (rules.failsOver && exitedAt != NEVER && serviceEndedAt == NEVER && !hasLeftAService(job, running)) {
+                serviceEndedAt = elapsed();
+            }
+            if (exitedAt != NEVER && hasEnded(running) || elapsed() >= killAt && !kill(job) && lost) {
                 break;
             }
-            if (hasFailed(job)) {
+            if (serviceEndedAt != NEVER && stopCode == null && !lost) {
                 failOver(job);
             }
             renewWatchdog(running);
@@ -235,7 +242,7 @@ public final class JobSupervisor {
     }
 
     /** Decides, after the program has exited, whether the remaining processes still need the lock. */
-    private boolean hasEnded(Job job, List<ProcessHandle> running) {
+    private boolean hasEnded(List<ProcessHandle> running) {
         if (running.isEmpty() || killAt != NEVER) {
             return running.isEmpty();
         }
@@ -246,24 +253,25 @@ public final class JobSupervisor {
             notice("warning: a daemon continues without the lock: ", describe(running));
             return true;
         }
-        if (!hasFailed(job) && elapsed() - exitedAt > SCAN_INTERVAL.toNanos()) {
+        if (serviceEndedAt == NEVER && elapsed() - exitedAt > SCAN_INTERVAL.toNanos()) {
             notice("keeping the lock for background processes (see --leave-background): ", describe(running));
         }
         return false;
     }
 
-    private boolean hasFailed(Job job) {
-        return rules.failsOver
-                && exitedAt != NEVER
-                && stopCode == null
-                && job.main().exitValue() != 0;
+    private boolean hasLeftAService(Job job, List<ProcessHandle> running) {
+        long since = startNanos + exitedAt - START_SCRIPT_TIME_MAX.toNanos();
+        return job.main().exitValue() == 0
+                && (job.hasOrphanSince(running, since) || job.hasOrphanSince(job.scan(), since));
     }
 
-    /** Stops the rest of a failed job. A request to stop that arrives meanwhile gets the full grace period. */
+    /** Stops what the service has left behind. A request to stop that arrives meanwhile gets the full grace period. */
     private void failOver(Job job) {
-        notice("the command has failed; stopping its background processes: ", describe(job.known()));
+        notice(
+                "the command has ended; stopping its background processes, so that a standby can take over: ",
+                describe(job.known()));
         terminate(job, rules.grace);
-        if (elapsed() - exitedAt >= FAILURE_GRACE_MAX.toNanos()) {
+        if (elapsed() - serviceEndedAt >= FAILURE_GRACE_MAX.toNanos()) {
             killAt = Math.min(killAt, elapsed());
         }
     }
