@@ -8,6 +8,9 @@ import java.util.function.LongUnaryOperator;
  * charged by the replica.
  */
 public final class WatchBudget {
+    /** How far {@link Account#tryOverdraw} may exceed the budget. */
+    private static final long OVERDRAFT_BYTES = 1 << 20;
+
     private final long max;
     private final LongUnaryOperator addAndGet;
     private long usedByOneThread;
@@ -30,6 +33,11 @@ public final class WatchBudget {
 
     public long used() {
         return addAndGet.applyAsLong(0);
+    }
+
+    /** Whether at least half of the reserve for modest clients is unused. */
+    public boolean hasSpareReserve() {
+        return used() <= max - (max - FairShare.unreserved(max)) / 2;
     }
 
     /** The error message for a watch that exceeds the budget. */
@@ -67,6 +75,16 @@ public final class WatchBudget {
             }
             held += bytes;
             return true;
+        }
+
+        /** Like {@link #tryCharge}, for a stream that ends with its first item. Such a stream also fits a full budget. */
+        public boolean tryOverdraw(long bytes) {
+            held += bytes;
+            boolean fits = addAndGet.applyAsLong(bytes) - OVERDRAFT_BYTES <= max;
+            if (!fits) {
+                release(bytes);
+            }
+            return fits;
         }
 
         public void release(long bytes) {

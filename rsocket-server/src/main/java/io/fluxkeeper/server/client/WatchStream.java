@@ -220,15 +220,28 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting, Pendi
                     processor.unregister(this);
                     watcher.ended(watcherNumber, null);
                 } else {
-                    audit(item);
-                    watcher.next(watcherNumber, item);
-                    sent++;
+                    sent += send(item) ? 1 : 0;
                 }
             }
         } finally {
             connection.unsent.encoded(bytes);
             connection.listener.metrics().watchItems(sent);
         }
+    }
+
+    /** Returns whether the item was sent. A poll omits {@code queued}, because any item resets the client's backoff. */
+    private boolean send(WatchItem item) {
+        ServerReply.Refused end = processor.endOfPoll(this, item);
+        boolean wanted = end == null || item instanceof RecipeItem.Granted;
+        if (wanted) {
+            audit(item);
+            watcher.next(watcherNumber, item);
+        }
+        if (end != null) {
+            connection.listener.metrics().answered(route, end, startNanos);
+            answered(0, end);
+        }
+        return wanted;
     }
 
     /** Audits a claim, which is a write that the peer has made for the client. */

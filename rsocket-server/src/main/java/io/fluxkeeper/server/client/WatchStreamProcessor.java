@@ -4,13 +4,17 @@ import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
+import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.server.load.LoadRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +22,20 @@ import org.jspecify.annotations.Nullable;
  * reports their start, demand and end to the replica. Confined to the connection's event loop.
  */
 final class WatchStreamProcessor {
+    /** How many of a connection's streams may be {@link #polls} at a time. */
+    private static final int POLLS_MAX = 32;
+
     final ConnectionServices connection;
     private final ClientServices listener;
     private final WatchBudget.Account memory;
 
     private final ClientRequestProcessor requests;
+
+    /**
+     * The resumed lock streams that did not fit the budget, and are open only until their first item. Later waiters may hold all
+     * of the budget, so a waiter without a stream must still be able to learn that its turn has come.
+     */
+    private final Set<WatchStream> polls = new HashSet<>();
 
     WatchStreamProcessor(ConnectionServices connection, ClientRequestProcessor requests) {
         this.requests = requests;
@@ -92,14 +105,34 @@ final class WatchStreamProcessor {
             listener.metrics().answered(watch.route, unauthenticated, watch.startNanos);
             return unauthenticated;
         }
-        if (!memory.tryCharge(watch.heapBytes())) {
-            ServerReply.Refused refused = RequestRejectedException.reply(
-                    ErrorCode.LIMIT_REACHED, listener.watchBudget().exhaustedMessage());
+        if (!memory.tryCharge(watch.heapBytes()) && !admitPoll(watch)) {
+            ServerReply.Refused refused = exhausted();
             listener.metrics().answered(watch.route, refused, watch.startNanos);
             return refused;
         }
         listener.port().add(watch);
         return null;
+    }
+
+    private ServerReply.Refused exhausted() {
+        return RequestRejectedException.reply(
+                ErrorCode.LIMIT_REACHED, listener.watchBudget().exhaustedMessage());
+    }
+
+    private boolean admitPoll(WatchStream watch) {
+        return watch.request instanceof RecipeRequest.Lock lock
+                && lock.stamp() == null
+                && polls.size() < POLLS_MAX
+                && memory.tryOverdraw(watch.heapBytes())
+                && polls.add(watch);
+    }
+
+    /** Returns the error that ends a poll at this item; null if the stream stays open, as a holder's does if possible. */
+    ServerReply.@Nullable Refused endOfPoll(WatchStream watch, WatchItem item) {
+        if (polls.isEmpty() || !polls.remove(watch) || item instanceof RecipeItem.Lost) {
+            return null;
+        }
+        return item instanceof RecipeItem.Granted && listener.watchBudget().hasSpareReserve() ? null : exhausted();
     }
 
     /**
@@ -152,6 +185,9 @@ final class WatchStreamProcessor {
         boolean registered = listener.port().remove(watch);
         if (registered) {
             memory.release(watch.heapBytes());
+            if (!polls.isEmpty()) {
+                polls.remove(watch);
+            }
         }
         return registered;
     }
