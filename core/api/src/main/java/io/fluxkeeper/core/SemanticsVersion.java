@@ -123,6 +123,9 @@ public final class SemanticsVersion {
     /** Adds the lock request that is rejected instead of waiting. */
     public static final int TRY_LOCK = 8;
 
+    /** A consumer passes many more elements that it has failed, and a queue admits one consumer per element beyond a quota. */
+    public static final int QUEUE_PROGRESS = 8;
+
     /** From this version on, a placeholder may stand in for a block of the change log or the undo log that has no intact copy. */
     public static final int BLOCK_PLACEHOLDERS = 8;
 

@@ -265,6 +265,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private TreePlan planFor(SessionId session) {
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
                 .withBlobs(values)
+                .withQueueProgress(sessions.settings().semanticsVersion() >= SemanticsVersion.QUEUE_PROGRESS)
                 .boundingDeletedData(undo.isEnabled())
                 .pruningLocks(hasRecipes())
                 .inheritingAcls(inheritsAcls());

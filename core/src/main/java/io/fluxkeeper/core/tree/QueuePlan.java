@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Plans the operations on a queue. Claims, retries and the first consumer need no room in a quota, because a queue that
+ * Plans the operations on a queue. Claims, retries and consumers that have work need no room in a quota, because a queue that
  * has filled its quota could otherwise never be emptied.
  */
 final class QueuePlan {
@@ -100,8 +100,9 @@ final class QueuePlan {
         }
         ZnodePath consumer = queue.consumers().child(QueueLayout.consumerName(steps.zxid()));
         Znode znode = steps.ephemeral(join.data());
-        boolean exempt = steps.existing(queue.consumers()).numChildren() == 0
-                && count(queue.ready()) + count(queue.delayed()) > 0
+        int consumers = steps.existing(queue.consumers()).numChildren();
+        boolean exempt = (consumers == 0 || steps.plan().hasQueueProgress())
+                && count(queue.ready()) + count(queue.delayed()) > consumers
                 && znode.dataLength() < BlobRef.LENGTH_MIN;
         return exempt ? steps.insert(consumer, znode) : steps.create(consumer, znode);
     }
@@ -121,15 +122,17 @@ final class QueuePlan {
         }
         requireConsumerPermissions(queue);
         QueueScan scan = new QueueScan(steps.tree(), queue);
-        TreeSet<String> candidates = new TreeSet<>(scan.unclaimed(count));
+        TreeSet<String> candidates = new TreeSet<>(candidates(scan, consumer, count));
         int limit = count + UNCLAIMABLE_MAX;
         if (!candidates.stream().allMatch(name -> isClaimable(queue, name))) {
-            candidates.addAll(scan.unclaimed(limit));
+            candidates.addAll(candidates(scan, consumer, limit));
         }
         if (!promoteDue(scan, candidates)) {
             return; // a more urgent element may be among the rest, which the next transaction promotes
         }
-        List<String> next = scan.take(candidates, consumer, limit, steps.timeMillis());
+        int avoidedMax = steps.plan().hasQueueProgress() ? QueueScan.AVOIDED_MAX : QueueScan.AVOIDED_MAX_V7;
+        List<String> next =
+                scan.offer(candidates, avoidedMax, steps.timeMillis()).take(consumer, limit);
         List<OperationResult> claims = steps.plan().results();
         for (String name : next) {
             ZnodePath element = queue.ready().child(name);
@@ -148,6 +151,12 @@ final class QueuePlan {
             throw steps.reject(
                     ErrorCode.BAD_ARGUMENTS, first, Objects.requireNonNull(ElementName.violation(first.name())));
         }
+    }
+
+    private List<String> candidates(QueueScan scan, String consumer, int count) {
+        return steps.plan().hasQueueProgress()
+                ? scan.offer(count, QueueScan.AVOIDED_MAX, steps.timeMillis()).take(consumer, count)
+                : scan.unclaimed(count);
     }
 
     private boolean isClaimable(QueueLayout queue, String name) {

@@ -16,56 +16,48 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a queue from the tree. Both the transaction that claims elements and the peer that asks for it use these rules. */
+/**
+ * Reads a queue from the tree. Both the transaction that claims elements and the peer that asks for it use these rules.
+ */
 public record QueueScan(ZnodeTree tree, QueueLayout queue) {
     /** How many manually created znodes a scan of the delayed elements passes before it gives up. */
     private static final int FOREIGN_MAX = 100;
 
-    /** How many elements with an {@link Avoidance} a scan returns beyond its limit. */
-    private static final int AVOIDED_MAX = Avoidance.SKIPPED_MAX;
+    /** A consumer gets no more elements while this many that it has failed are waiting for other consumers. */
+    public static final int AVOIDED_MAX = 10_000;
 
-    /** Returns the first unclaimed ready elements, in order: {@code limit} that every consumer may take, and the others among them. */
-    public List<String> unclaimed(int limit) {
-        int room = RecipeOperation.CLAIMS_MAX - count(queue.claims());
+    /** The same in semantics version 7. */
+    public static final int AVOIDED_MAX_V7 = 100;
+
+    /** Returns the candidates of semantics version 7, in order: {@code limit} that every consumer may take, and the others among them. */
+    List<String> unclaimed(int limit) {
+        int room = roomForClaims();
         List<String> found = new ArrayList<>();
-        // Both scans read only keys, so neither invalidates the other.
-        Iterator<String> ready = tree.scans().childNames(queue.ready().value(), null);
-        Iterator<String> claims = tree.scans().childNames(queue.claims().value(), null);
-        String claim = "";
+        Iterator<QueueIndex.Unclaimed> elements = tree.queues().unclaimed(queue);
         int avoided = 0;
-        while (found.size() < Math.min(room, limit + Math.min(avoided, AVOIDED_MAX)) && ready.hasNext()) {
-            String name = ready.next();
-            while (claim.compareTo(name) < 0 && claims.hasNext()) {
-                claim = claims.next();
-            }
-            if (!claim.equals(name)) {
-                found.add(name);
-                avoided += Avoidance.in(name).consumers().isEmpty() ? 0 : 1;
-            }
+        while (found.size() < Math.min(room, limit + Math.min(avoided, AVOIDED_MAX_V7)) && elements.hasNext()) {
+            QueueIndex.Unclaimed element = elements.next();
+            found.add(element.name());
+            avoided += element.avoidance().consumers().isEmpty() ? 0 : 1;
         }
         return found;
     }
 
-    /** Removes and returns the first candidates that the consumer may take. */
-    public List<String> take(Collection<String> candidates, String consumer, int count, long nowMillis) {
-        List<String> taken = new ArrayList<>();
-        List<String> registered = List.of();
-        int skipped = 0;
-        Iterator<String> names = candidates.iterator();
-        while (taken.size() < count && skipped < Avoidance.SKIPPED_MAX && names.hasNext()) {
-            String name = names.next();
-            Avoidance avoidance = Avoidance.in(name);
-            if (registered.isEmpty() && !avoidance.consumers().isEmpty()) {
-                registered = first(queue.consumers(), Avoidance.CONSUMERS_MAX + 1);
-            }
-            if (avoidance.excludes(consumer, registered, nowMillis)) {
-                skipped++;
-            } else {
-                names.remove();
-                taken.add(name);
-            }
-        }
-        return taken;
+    /** Offers up to {@code limit} unclaimed elements. The result is valid until the tree changes or the queue is scanned again. */
+    public QueueOffer offer(int limit, int avoidedMax, long nowMillis) {
+        return new QueueOffer(
+                this, tree.queues().unclaimed(queue), Math.min(limit, roomForClaims()), avoidedMax, nowMillis);
+    }
+
+    private int roomForClaims() {
+        return RecipeOperation.CLAIMS_MAX - count(queue.claims());
+    }
+
+    /** Offers the given elements. */
+    QueueOffer offer(Collection<String> names, int avoidedMax, long nowMillis) {
+        List<QueueIndex.Unclaimed> elements = new ArrayList<>(names.size());
+        names.forEach(name -> elements.add(new QueueIndex.Unclaimed(name, Avoidance.in(name))));
+        return new QueueOffer(this, elements.iterator(), names.size(), avoidedMax, nowMillis);
     }
 
     /** Returns the delayed element that is due next after the given one, or null. */
@@ -110,10 +102,11 @@ public record QueueScan(ZnodeTree tree, QueueLayout queue) {
         return znode == null ? 0 : znode.numChildren();
     }
 
-    private List<String> first(ZnodePath directory, int limit) {
-        return count(directory) == 0
+    /** Enough of the consumers' names for {@link Avoidance#excludes}. */
+    List<String> someConsumers() {
+        return count(queue.consumers()) == 0
                 ? List.of()
-                : tree.children(directory.value(), null, limit, Integer.MAX_VALUE)
+                : tree.children(queue.consumers().value(), null, Avoidance.CONSUMERS_MAX + 1, Integer.MAX_VALUE)
                         .names();
     }
 }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Describes the znodes that a recipe may add as ordinary creates, so that they are admitted under the same rules. */
 public final class RecipeGrowth {
     private static final Set<CreateOption> PARENTS = Set.of(CreateOption.PARENTS);
+    private static final Set<CreateOption> INHERIT_ACL = Set.of(CreateOption.INHERIT_ACL);
 
     // These stand for names that only the transaction determines.
     private static final String LOCK_NODE =
@@ -85,7 +86,9 @@ public final class RecipeGrowth {
                         QueueLayout.of(queue).claims().child(ELEMENT).value(),
                         NUMBER,
                         CreateMode.EPHEMERAL_SEQUENTIAL,
-                        null));
+                        null,
+                        null,
+                        INHERIT_ACL));
     }
 
     /** A reason stays on the heap whatever its size, so it counts as several znodes that are too small for a blob. */

@@ -123,6 +123,8 @@ public final class TreePlan {
     /** Checks the writer's permissions. By default everything is allowed. */
     private WriteAuthorizer access = WriteAuthorizer.UNRESTRICTED;
 
+    private boolean queueProgress;
+
     /** Whether quotas are enforced. */
     private boolean withinQuotas;
 
@@ -182,6 +184,16 @@ public final class TreePlan {
     public TreePlan withAuthorizer(WriteAuthorizer writer) {
         access = writer;
         return this;
+    }
+
+    /** Applies the rules of {@link io.fluxkeeper.core.SemanticsVersion#QUEUE_PROGRESS}. */
+    public TreePlan withQueueProgress(boolean enabled) {
+        queueProgress = enabled;
+        return this;
+    }
+
+    boolean hasQueueProgress() {
+        return queueProgress;
     }
 
     /** Enforces quotas for all later operations. */

@@ -47,6 +47,7 @@ public final class ZnodeTree {
     private final TreeSet<Expiry> expiries = new TreeSet<>();
 
     private final LockIndex locks = new LockIndex();
+    private final QueueIndex queues = new QueueIndex(this);
 
     /** The number of znodes with an ACL. While it is 0, permission checks can be skipped. */
     private int restricted;
@@ -208,6 +209,10 @@ public final class ZnodeTree {
         return locks;
     }
 
+    QueueIndex queues() {
+        return queues;
+    }
+
     public ZnodeDataSource values() {
         return values;
     }
@@ -302,6 +307,7 @@ public final class ZnodeTree {
             }
             trackOwner(path, before, after);
             locks.changed(path, before, after);
+            queues.changed(path, before, after);
             trackContainer(path, before, after);
             trackExpiry(path, before, after);
             quotas.changed(path, after);
@@ -526,6 +532,7 @@ public final class ZnodeTree {
         count(znodes.addUncached(path, znode, hash), 1);
         trackOwner(path, null, znode);
         locks.changed(path, null, znode);
+        queues.changed(path, null, znode);
         trackContainer(path, null, znode);
         trackExpiry(path, null, znode);
         quotas.changed(path, znode);

@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.write.RecipeChecks;
+import io.fluxkeeper.core.tree.QueueScan;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -27,7 +28,11 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,6 +131,79 @@ class RecipeLimitsTest {
                 new Operation.SetAcl(QUEUE, List.of(new Acl(Acl.READ, Identity.ANYONE)), -1));
 
         assertThat(write(new RecipeOperation.Join(QUEUE, null, false))).isInstanceOf(ServerReply.MultiDone.class);
+    }
+
+    @Test
+    void aClaimCostsTheSameBesideManyRunningJobs() {
+        harness.tellsEach = false;
+        Zxid consumer = write(new RecipeOperation.Join(QUEUE, null, false)).zxid();
+        Operation[] puts = new Operation[900];
+        Arrays.fill(puts, new RecipeOperation.Enqueue(QUEUE, null, 500, 0L, 10_000));
+        IntStream.range(0, 6).forEach(batch -> write(puts));
+        bytesOfClaims(consumer, 50);
+
+        long besideFew = bytesOfClaims(consumer, 100);
+        bytesOfClaims(consumer, 4_850);
+
+        assertThat(bytesOfClaims(consumer, 100)).isLessThan(2 * besideFew);
+        assertThat(harness.stat("/q/claims").numChildren()).isEqualTo(5_100);
+    }
+
+    private long bytesOfClaims(Zxid consumer, int count) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        IntStream.range(0, count).forEach(each -> claim(consumer));
+        return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    /** Peers have scanned a queue at different times, so what they remember must never affect a claim. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 15_000})
+    void aScanFindsTheUnclaimedElementsAfterAnyChanges(int padding) {
+        harness.tellsEach = false;
+        write(new RecipeOperation.Join(QUEUE, null, false));
+        Random random = new Random(1);
+        TreeSet<String> ready = new TreeSet<>();
+        TreeSet<String> claims = new TreeSet<>();
+        for (int step = 0; step < 500; step++) {
+            Operation[] changes = new Operation[1 + random.nextInt(3)];
+            for (int i = 0; i < changes.length; i++) {
+                String name = random.nextInt(padding == 0 ? 40 : 400)
+                        + List.of("", "-", "ü", " ").get(random.nextInt(4))
+                        + "x".repeat(padding);
+                boolean claim = random.nextInt(3) == 0;
+                String path = (claim ? "/q/claims/" : "/q/ready/") + name;
+                Set<String> names = claim ? claims : ready;
+                boolean added = !names.remove(name) && names.add(name);
+                changes[i] = added ? create(path) : new Operation.Delete(ZnodePath.of(path), -1);
+            }
+            assertThat(write(changes)).isInstanceOf(ServerReply.MultiDone.class);
+            int count = random.nextInt(step % 100 == 99 ? 1_000 : 5);
+
+            assertThat(new QueueScan(harness.state.tree(), QueueLayout.of(QUEUE))
+                            .offer(count, 1, 0)
+                            .take("a", count))
+                    .isEqualTo(ready.stream()
+                            .filter(name -> !claims.contains(name))
+                            .limit(count)
+                            .toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {7, 8})
+    void onlyVersion8PassesAHundredAvoidedElements(long version) {
+        harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(SemanticsVersion.SETTING, version))));
+        write(new RecipeOperation.Join(QUEUE, null, false), create("/q/ready/good"));
+        Zxid consumer = write(new RecipeOperation.Join(QUEUE, null, false)).zxid();
+        for (int n = 0; n < 100; n++) {
+            write(create(
+                    "/q/ready/" + n + "-not-" + QueueLayout.consumerName(consumer) + "-until-99999999999999-failed-1"));
+        }
+
+        claim(consumer);
+
+        assertThat(harness.stat("/q/claims").numChildren()).isEqualTo(version == 7 ? 0 : 1);
     }
 
     private ServerReply claim(Zxid consumer) {

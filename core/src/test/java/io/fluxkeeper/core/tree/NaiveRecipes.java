@@ -169,7 +169,9 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
             insert(queue.consumers(), persistent(null, row(queue.claims()).acl), false);
         }
         ZnodePath consumer = queue.consumers().child(QueueLayout.consumerName(zxid));
-        boolean isNeeded = children(queue.consumers()).isEmpty() && count(queue.ready()) + count(queue.delayed()) > 0;
+        int consumers = children(queue.consumers()).size();
+        boolean isNeeded =
+                (consumers == 0 || tree.queueProgress) && count(queue.ready()) + count(queue.delayed()) > consumers;
         return isNeeded
                 ? createBeyondQuota(consumer, ephemeral(join.data()))
                 : create(consumer, ephemeral(join.data()));

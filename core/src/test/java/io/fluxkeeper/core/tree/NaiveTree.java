@@ -47,6 +47,9 @@ public final class NaiveTree {
 
     NaiveAccess access = NaiveAccess.ALL;
 
+    /** Whether a queue admits a consumer per element beyond a quota, as it does from semantics version 8 on. */
+    public boolean queueProgress = true;
+
     /** Whether the znodes of recipe operations inherit ACLs, as they do from semantics version 8 on. */
     public boolean inheritsAcls = true;
 

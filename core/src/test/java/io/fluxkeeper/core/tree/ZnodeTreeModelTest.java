@@ -139,7 +139,9 @@ class ZnodeTreeModelTest {
     }
 
     private void execute(List<Operation> operations, Zxid zxid, long timeMillis, SessionId session) {
-        TreePlan plan = tree.plan(zxid, timeMillis, session, EPHEMERALS_MAX).inheritingAcls(true);
+        TreePlan plan = tree.plan(zxid, timeMillis, session, EPHEMERALS_MAX)
+                .inheritingAcls(true)
+                .withQueueProgress(true);
         Refused refused = plan.execute(operations, operations.size() > 1);
         ErrorCode expected = model.execute(operations, zxid, timeMillis, session, EPHEMERALS_MAX);
         assertThat(refused == null ? null : refused.code()).as("%s", operations).isEqualTo(expected);

@@ -15,9 +15,6 @@ public record Avoidance(List<String> consumers, long untilMillis) {
     /** The number of consumers that a name remembers. */
     public static final int CONSUMERS_MAX = 4;
 
-    /** A consumer gets no more elements while this many that it has failed are waiting for other consumers. */
-    public static final int SKIPPED_MAX = 100;
-
     private static final String MARKER = "-not-";
     private static final Pattern CONSUMER = Pattern.compile("[0-9a-f]{1,16}");
     private static final Pattern TEXT = Pattern.compile(MARKER + "([0-9a-f.]{1,67})-until-([0-9]{1,18})");

@@ -25,14 +25,28 @@ public record QueueLayout(
     /** A {@code cversion} counts deletes as well as creates, so it exceeds this before the sequence counter overflows. */
     private static final int CHILD_CHANGES_MAX = Integer.MAX_VALUE - (1 << 20);
 
+    private static final String READY = "ready";
+    private static final String CLAIMS = "claims";
+
     public static QueueLayout of(ZnodePath path) {
         return new QueueLayout(
                 path,
-                path.child("ready"),
+                path.child(READY),
                 path.child("later"),
-                path.child("claims"),
+                path.child(CLAIMS),
                 path.child("failed"),
                 path.child("consumers"));
+    }
+
+    /** A test without allocation, which every path in {@link #ready} or {@link #claims} passes. */
+    public static boolean mayBeElementOrClaim(String path) {
+        int end = path.lastIndexOf('/');
+        return path.startsWith(READY, end - READY.length()) || path.startsWith(CLAIMS, end - CLAIMS.length());
+    }
+
+    /** The directory in which Java consumers count the starts of elements that are delivered again. */
+    public ZnodePath starts() {
+        return path.child("starts");
     }
 
     /** The directories that every queue has. */

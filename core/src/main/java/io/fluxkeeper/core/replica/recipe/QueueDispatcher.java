@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.replica.recipe;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.ClaimId;
@@ -22,10 +22,10 @@ import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.tree.QueueOffer;
 import io.fluxkeeper.core.tree.QueueScan;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -83,6 +83,7 @@ final class QueueDispatcher {
     private final WriteProcessor writes;
     private final Map<String, Queue> queues = new LinkedHashMap<>();
     private final Set<Queue> changed = new LinkedHashSet<>();
+    private int semanticsVersion;
 
     QueueDispatcher(ReplicaContext context, RecipeStreams streams, Attachments attachments, WriteProcessor writes) {
         this.context = context;
@@ -179,8 +180,10 @@ final class QueueDispatcher {
     }
 
     void tick() {
+        boolean rulesChanged = semanticsVersion != context.state.semanticsVersion();
+        semanticsVersion = context.state.semanticsVersion();
         for (Queue queue : queues.values()) {
-            if (queue.wakeMillis <= nowMillis() || queue.retryTick <= context.tick) {
+            if (rulesChanged || queue.wakeMillis <= nowMillis() || queue.retryTick <= context.tick) {
                 changed.add(queue);
             }
         }
@@ -224,19 +227,18 @@ final class QueueDispatcher {
             return counts;
         }
         long now = nowMillis();
-        ArrayDeque<String> available = new ArrayDeque<>(scan.unclaimed(wanted(queue)));
-        queue.claiming.forEach(consumer -> scan.take(available, consumer.name(), consumer.claiming, now));
-        for (Iterator<ConsumerStream> idle = queue.idle.iterator(); !available.isEmpty() && idle.hasNext(); ) {
+        boolean passesAvoided = context.state.semanticsVersion() >= SemanticsVersion.QUEUE_PROGRESS;
+        QueueOffer available =
+                scan.offer(CLAIMING_MAX, passesAvoided ? QueueScan.AVOIDED_MAX : QueueScan.AVOIDED_MAX_V7, now);
+        queue.claiming.forEach(consumer -> available.take(consumer.name(), consumer.claiming));
+        for (Iterator<ConsumerStream> idle = queue.idle.iterator(); idle.hasNext() && available.hasMore(); ) {
             ConsumerStream consumer = idle.next();
-            int count = scan.take(available, consumer.name(), consumer.credit(), now)
-                    .size();
+            int count = available.take(consumer.name(), consumer.credit()).size();
             if (count > 0) {
                 counts.put(consumer, count);
             }
         }
-        for (String avoided : available) {
-            wakeAt(queue, Avoidance.in(avoided).untilMillis());
-        }
+        wakeAt(queue, available.avoidedUntilMillis());
         String delayed = scan.nextDelayed(null);
         long due = delayed == null ? NEVER : ElementName.dueMillis(delayed);
         wakeAt(queue, due);
@@ -248,17 +250,6 @@ final class QueueDispatcher {
                     .ifPresent(consumer -> counts.put(consumer, 1));
         }
         return counts;
-    }
-
-    private static int wanted(Queue queue) {
-        int wanted = 0;
-        for (ConsumerStream consumer : queue.claiming) {
-            wanted += consumer.claiming;
-        }
-        for (Iterator<ConsumerStream> idle = queue.idle.iterator(); wanted < CLAIMING_MAX && idle.hasNext(); ) {
-            wanted += idle.next().credit();
-        }
-        return Math.min(wanted, CLAIMING_MAX);
     }
 
     private void wakeAt(Queue queue, long millis) {

@@ -123,6 +123,7 @@ public final class Model {
         this.enforced = enforced;
         version = semanticsVersion;
         tree.inheritsAcls = version >= 8;
+        tree.queueProgress = version >= 8;
         lastWithoutHistory = saysHistory() ? Zxid.ZERO : null;
         tree.rows.keySet().forEach(path -> remember(Zxid.ZERO, path));
     }
@@ -293,6 +294,7 @@ public final class Model {
         enforced = allowed ? changes.getOrDefault("enforceAcls", enforced ? 1L : 0L) == 1 : enforced;
         version = allowed ? changes.getOrDefault("semanticsVersion", version) : version;
         tree.inheritsAcls = version >= 8;
+        tree.queueProgress = version >= 8;
         lastWithoutHistory = lastWithoutHistory == null && saysHistory() ? last : lastWithoutHistory;
         return allowed;
     }
