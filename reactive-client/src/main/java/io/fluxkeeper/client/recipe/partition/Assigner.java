@@ -8,6 +8,7 @@ import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkerAssignment;
 import io.fluxkeeper.core.protocol.EventType;
@@ -75,6 +76,7 @@ final class Assigner {
                             roster.version(change.getKey())));
                     return multi;
                 })
+                .retryWhen(QuotaWait.of("assigning partitions in " + directory))
                 .doOnNext(done -> written(changes, done))
                 .then(Mono.defer(this::assign))
                 .onErrorComplete(Assigner::isOutdated);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,6 +30,9 @@ record GrantDirectory(FluxkeeperClient client, ZnodePath workers) {
     private static final int BATCH_ZNODES_MAX = 500;
     private static final int BATCH_CHARACTERS_MAX = 64 << 10;
     private static final int NAME_CHARACTERS_MAX = 44;
+
+    /** How many znodes of a quota the grants leave to further workers and to the application. */
+    private static final int HEADROOM_MAX = 100;
 
     ZnodePath path() {
         return Objects.requireNonNull(workers.parent()).child("grants");
@@ -47,6 +51,24 @@ record GrantDirectory(FluxkeeperClient client, ZnodePath workers) {
     int batchSize() {
         int characters = client.root().value().length() + path().value().length() + NAME_CHARACTERS_MAX;
         return Math.max(1, Math.min(BATCH_ZNODES_MAX, BATCH_CHARACTERS_MAX / characters));
+    }
+
+    /** Whether a grant per partition would nearly fill a quota. A quota that cannot be read is noticed only when it is full. */
+    Mono<Boolean> isQuotaTight(int partitions) {
+        return Flux.fromStream(
+                        () -> Stream.iterate(client.root().resolve(path()), at -> !at.isRoot(), ZnodePath::parent))
+                .flatMap(at -> client.withoutRoot().admin().quota(at.value()).onErrorComplete())
+                .mapNotNull(quota -> quota.limits().hardCount() == null
+                        ? null
+                        : quota.limits().hardCount() - quota.use().count())
+                .reduce(Math::min)
+                .flatMap(free -> client.at(path().value())
+                        .stat()
+                        .map(grants -> free + grants.numChildren())
+                        .onErrorComplete()
+                        .defaultIfEmpty(free))
+                .map(room -> room < partitions + Math.min(partitions, HEADROOM_MAX))
+                .defaultIfEmpty(false);
     }
 
     /** Creates the grants, unless their worker's znode is gone. Idempotent. */

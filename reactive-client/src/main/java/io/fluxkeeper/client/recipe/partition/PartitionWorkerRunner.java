@@ -199,7 +199,7 @@ final class PartitionWorkerRunner {
             register(active.session());
             active = null;
         }
-        BitSet assigned = active == null || !leaseValid ? NONE : active.assigned();
+        BitSet assigned = active == null ? NONE : active.grants().keepable(leaseValid ? active.assigned() : NONE);
         for (Holding holding : List.copyOf(holdings.values())) {
             if (!assigned.get(holding.partition())) {
                 lose(holding, active == null || !leaseValid);
@@ -252,9 +252,18 @@ final class PartitionWorkerRunner {
 
     private void released(Holding holding) {
         if (holding.isLost() && holdings.get(holding.partition()) == holding) {
+            boolean wasRetiring = isRetiring();
             forget(holding);
-            publishState();
+            if (isRetiring() == wasRetiring) {
+                publishState();
+            } else {
+                reconcile();
+            }
         }
+    }
+
+    private boolean isRetiring() {
+        return registration != null && registration.grants().isRetiring();
     }
 
     private void forget(Holding holding) {

@@ -11,9 +11,12 @@ import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.client.recipe.support.OwnerData;
+import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkerAssignment;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +57,7 @@ public final class Partitions {
     private static final int WAITING_ROUNDS_MAX = 10;
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration ELECTION_CHECK_INTERVAL = Duration.ofSeconds(30);
     private static final Duration CANDIDACY_RETRY_MIN = Duration.ofMillis(100);
     private static final Duration CANDIDACY_RETRY_MAX = Duration.ofSeconds(5);
 
@@ -130,11 +134,15 @@ public final class Partitions {
                     "a partition worker needs a session, but this client was built withoutSession()"));
         }
 
-        return RetryPolicy.acrossSessions(client, this, (session, id) -> prepare(session))
+        FluxkeeperClient recipe = client.forRecipe(path);
+        return RetryPolicy.acrossSessions(
+                        recipe, this, (session, id) -> prepare(session).retryWhen(QuotaWait.of(this)))
                 .thenMany(Flux.create(sink -> {
                     PartitionWorkerRunner runner =
-                            new PartitionWorkerRunner(client, workers, this::prepare, count, worker, sink);
-                    Disposable candidacy = candidacy(client, worker).subscribe(null, runner::fail);
+                            new PartitionWorkerRunner(recipe, workers, this::prepare, count, worker, sink);
+                    Disposable candidacy = candidacy(recipe, worker)
+                            .mergeWith(requireRoomForElection(recipe))
+                            .subscribe(null, runner::fail);
                     sink.onDispose(candidacy);
                     sink.onCancel(runner::cancel);
                     runner.start();
@@ -160,8 +168,27 @@ public final class Partitions {
                 .onErrorComplete(ClientClosedException.class);
     }
 
+    /** An election waits for room indefinitely. This fails if it has no candidate, and a quota has no room for one. */
+    private Flux<Void> requireRoomForElection(FluxkeeperClient client) {
+        String probe = path.child("room").value();
+        Mono<?> check = client.at(path.child("leader").value())
+                .stat()
+                .filter(election -> election.numChildren() > 0)
+                .hasElement()
+                .filter(elected -> !elected)
+                .flatMap(leaderless -> client.multi()
+                        .create(probe, null, CreateMode.PERSISTENT)
+                        .create(probe + "/candidate", OwnerData.newFor(null), CreateMode.PERSISTENT)
+                        .deleteSubtree(probe, true)
+                        .run())
+                .onErrorComplete(failure -> !QuotaWait.isExceeded(failure))
+                .retryWhen(QuotaWait.of("the election for " + this));
+        return Mono.delay(ELECTION_CHECK_INTERVAL).then(check).then().repeat();
+    }
+
     private static boolean isPermanent(Throwable failure) {
         return failure instanceof ClientClosedException
+                || failure instanceof QuotaWait.NoRoomException
                 || failure instanceof BadRequestException
                 || failure instanceof RefusedException && !RetryPolicy.isTransient(failure);
     }

@@ -6,6 +6,7 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
@@ -113,11 +114,15 @@ final class Registration {
                     .subscribe(null, failure -> executor.execute(() -> onFailure.accept(failure))));
         }
         byte[] data = new WorkerAssignment(worker.name(), weight, NONE, NONE).data();
-        following.add(session.raw()
-                .create(path.value(), data, CreateMode.EPHEMERAL)
+        following.add(grantDirectory
+                .isQuotaTight(partitions)
+                .filter(tight -> tight)
+                .doOnNext(tight -> executor.execute(grants::startSharing))
+                .then(session.raw().create(path.value(), data, CreateMode.EPHEMERAL))
                 .then()
                 .onErrorComplete(NodeExistsException.class) // created by an attempt whose response was lost
                 .onErrorResume(NoNodeException.class, deleted -> createDirectory.then(Mono.error(deleted)))
+                .retryWhen(QuotaWait.of("registering the worker " + path))
                 .retryWhen(RetryPolicy.of("registering the worker " + path))
                 .thenMany(RetryPolicy.observe(
                         session, ObserveSpec.znode(path.value()).includingData()))
@@ -222,6 +227,7 @@ final class Registration {
         writing = true;
         following.add(session.raw()
                 .set(path.value(), wanted.data(), version)
+                .retryWhen(QuotaWait.of("updating the worker " + path))
                 .subscribe(done -> executor.execute(() -> written(wanted, done.stat())), this::writeFailed));
     }
 

@@ -50,7 +50,8 @@ public final class Worker {
 
     /**
      * Limits how many partitions {@link Partitions#work} processes at a time; the others wait. Useful only for work
-     * that completes. Unlimited by default. Also limits the tasks that the worker runs at a time; their default is 8 times its weight.
+     * that completes. Unlimited by default. Also limits the tasks or queue elements that the worker runs at a time. Their
+     * default is 8 times its weight, and grows up to 200 for tasks that take longer than two seconds.
      */
     public Worker concurrency(int partitions) {
         if (partitions < 1) {
@@ -61,7 +62,8 @@ public final class Worker {
 
     /**
      * Sets how long {@link Partitions#work} lets work continue after its partition is reassigned. The work can watch
-     * {@link Holding#leaving} and finish cleanly. With the default of zero, it is cancelled immediately.
+     * {@link Holding#leaving} and finish cleanly. With the default of zero, it is cancelled immediately. Tasks and queue
+     * elements get this time when the worker drains or its client closes.
      */
     public Worker grace(Duration longest) {
         if (longest.isNegative()) {
