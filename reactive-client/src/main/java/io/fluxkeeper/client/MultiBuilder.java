@@ -8,6 +8,7 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -125,6 +126,15 @@ public final class MultiBuilder {
                 .addAll(operations);
         fenced.validationError = validationError;
         return fenced;
+    }
+
+    /**
+     * Adds a recipe's operation, which needs the client's codec. Not part of the API.
+     *
+     * @hidden
+     */
+    public MultiBuilder addFor(Function<FluxkeeperClient, Operation> operation) {
+        return add(() -> operation.apply(client));
     }
 
     /** Applies the operations atomically. Nothing is sent until the result is subscribed to. */

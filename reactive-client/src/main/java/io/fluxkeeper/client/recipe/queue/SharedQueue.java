@@ -2,7 +2,9 @@ package io.fluxkeeper.client.recipe.queue;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.recipe.Work;
+import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.work.Claim;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
@@ -75,7 +77,8 @@ public final class SharedQueue<T> {
     /**
      * Sets how many times a consumer tries an element that is unparsable or whose work fails, before moving it to
      * {@link #failed}; 5 by default. The delay between attempts grows from a second to a minute, and other elements are
-     * consumed in the meantime.
+     * consumed in the meantime. An element is also set aside when this many consumers in a row, but at least 3 and at most 20,
+     * have died while working on it.
      */
     public SharedQueue<T> attempts(int most) {
         if (most < 1) {
@@ -116,16 +119,35 @@ public final class SharedQueue<T> {
      * @param delay how long the element is withheld from consumers, by the leader's clock
      */
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
+        return Mono.defer(() -> WorkQueue.enqueue(
+                client,
+                enqueue(client, value, priority, delay),
+                failed -> new QueueFullException(layout.path().value(), capacity, failed)));
+    }
+
+    /**
+     * Adds a put to a transaction, and returns the builder. In {@link Delivery#onCommit}, this queues a job's successor exactly
+     * once. A full queue fails the transaction with {@code QUOTA_EXCEEDED}. Requires semantics version 7.
+     *
+     * <pre>{@code order.onCommit(multi -> invoices.put(multi, invoice))}</pre>
+     */
+    public MultiBuilder put(MultiBuilder multi, T value) {
+        return put(multi, value, USUAL_PRIORITY, Duration.ZERO);
+    }
+
+    /** Like {@link #put(MultiBuilder, Object)}, with a priority and a delay. */
+    public MultiBuilder put(MultiBuilder multi, T value, int priority, Duration delay) {
+        return multi.addFor(client -> enqueue(client, value, priority, delay));
+    }
+
+    private RecipeOperation.Enqueue enqueue(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
-            return Mono.error(new IllegalArgumentException(
-                    "queue element priority must be 0.." + PRIORITY_MAX + ", not " + priority));
+            throw new IllegalArgumentException(
+                    "queue element priority must be 0.." + PRIORITY_MAX + ", not " + priority);
         }
         long delayMillis =
                 delay.isNegative() ? 0 : delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX.toMillis() : delay.toMillis();
-        return Mono.defer(() -> WorkQueue.enqueue(
-                client,
-                new RecipeOperation.Enqueue(layout.path(), codec(client).write(value), priority, delayMillis, capacity),
-                failed -> new QueueFullException(layout.path().value(), capacity, failed)));
+        return new RecipeOperation.Enqueue(layout.path(), codec(client).write(value), priority, delayMillis, capacity);
     }
 
     private TypedCodec<T> codec(FluxkeeperClient client) {
@@ -137,10 +159,10 @@ public final class SharedQueue<T> {
         return WorkQueue.failed(client, layout);
     }
 
-    /** Requeues all failed elements with a fresh attempt count, and emits how many were requeued. */
+    /** Requeues the elements that have failed so far with a fresh attempt count, and emits how many were requeued. */
     public Mono<Long> retryFailed(FluxkeeperClient client) {
         return failed(client)
-                .concatMap(element -> WorkQueue.requeue(client, layout, element, null))
+                .concatMap(element -> WorkQueue.requeue(client.forRecipe(layout.path()), layout, element, null))
                 .count();
     }
 
@@ -166,8 +188,20 @@ public final class SharedQueue<T> {
     }
 
     /**
+     * Like {@link #process(FluxkeeperClient, int, Function)}, for a consumer that has a name and can be drained. After
+     * {@link Worker#drainWhen}, it takes no more elements, gives those back that do not finish within its
+     * {@link Worker#grace(Duration)}, and completes. Its default concurrency is 8 times its weight.
+     */
+    public <R> Flux<R> process(
+            FluxkeeperClient client,
+            Worker worker,
+            Function<? super Delivery<T>, ? extends Publisher<? extends R>> work) {
+        return run(client, ConsumerSpec.ofQueue(layout, worker), worker.drain(), work, false);
+    }
+
+    /**
      * Like {@link #process}, but passes only the value, and a failure of the work also fails the returned stream. The stream
-     * fails as soon as no other element is in progress, so that no work is cancelled.
+     * first lets the other running work finish. Without a {@link #timeLimit}, it waits at most five minutes for that.
      */
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {
@@ -183,13 +217,22 @@ public final class SharedQueue<T> {
             return Flux.error(
                     new IllegalArgumentException("queue consumer concurrency must be 1 or more, not " + concurrency));
         }
+        return run(client, ConsumerSpec.ofQueue(layout, concurrency), Mono.never(), work, failsWithWork);
+    }
+
+    private <R> Flux<R> run(
+            FluxkeeperClient client,
+            ConsumerSpec spec,
+            Publisher<?> drain,
+            Function<? super Delivery<T>, ? extends Publisher<? extends R>> work,
+            boolean failsWithWork) {
         if (client.sessionTimeout().isZero()) {
             return Flux.error(new IllegalArgumentException(
                     "a queue consumer needs a session, but this client was built withoutSession()"));
         }
         return Flux.defer(() -> {
-            QueueConsumer consumer =
-                    new QueueConsumer(client, new ConsumerSpec(layout, null, concurrency, false), rules);
+            QueueConsumer consumer = new QueueConsumer(client.forRecipe(layout.path()), spec, rules);
+            consumer.drainWhen(drain);
             Flux<R> results = consumer.run(claim -> {
                 AtomicBoolean parsed = new AtomicBoolean();
                 return consumer.<R>attempt(

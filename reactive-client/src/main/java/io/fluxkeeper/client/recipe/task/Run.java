@@ -16,11 +16,13 @@ import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
 import io.fluxkeeper.client.support.TypedCodec;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -39,9 +42,10 @@ import reactor.core.publisher.Mono;
 /**
  * Reads a submitted run. Its outcomes are in the page states, except while it is on its queue.
  *
+ * @param submitted the transaction that created the plan
  * @param over whether the outcomes of the queue have been copied to the page states
  */
-record Run(FluxkeeperClient client, RunLayout layout, Plan plan, boolean over) {
+record Run(FluxkeeperClient client, RunLayout layout, Plan plan, Zxid submitted, boolean over) {
     private static final Logger LOG = LoggerFactory.getLogger(Run.class);
     private static final int RESULTS_PER_READ = 100;
     private static final int READS_AT_ONCE = 16;
@@ -52,20 +56,24 @@ record Run(FluxkeeperClient client, RunLayout layout, Plan plan, boolean over) {
                 .map(children -> children.stream()
                         .filter(child -> child.name().equals(RunLayout.PLAN) && child.data() != null)
                         .findFirst()
-                        .map(child -> Plan.JSON.read(child.data()))
-                        .map(plan -> new Run(
+                        .map(plan -> of(
                                 client,
                                 layout,
-                                plan,
-                                plan.queue() != null
-                                        && children.stream()
-                                                .anyMatch(child -> child.name().equals(RunLayout.OVER)))))
+                                plan.data(),
+                                plan.stat(),
+                                children.stream().anyMatch(child -> child.name().equals(RunLayout.OVER)))))
                 .distinctUntilChanged()
                 .doOnNext(run -> {
                     if (run.isEmpty()) {
                         LOG.info("waiting for a run to be submitted at {}", layout.run());
                     }
                 });
+    }
+
+    static @Nullable Run of(
+            FluxkeeperClient client, RunLayout layout, byte @Nullable [] data, Stat stat, boolean over) {
+        Plan plan = Plan.JSON.read(data);
+        return plan == null ? null : new Run(client, layout, plan, stat.czxid(), plan.queue() != null && over);
     }
 
     boolean isOnQueue() {

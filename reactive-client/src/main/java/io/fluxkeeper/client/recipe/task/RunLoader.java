@@ -7,10 +7,10 @@ import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.support.Plan;
+import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.Claim;
-import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;
@@ -21,13 +21,8 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -36,7 +31,7 @@ import reactor.core.publisher.Mono;
  * first worker creates the queue with one element, whose work is to add the unfinished tasks. If that worker dies, another continues.
  */
 final class RunLoader {
-    private static final Logger LOG = LoggerFactory.getLogger(RunLoader.class);
+
     private static final int PAGES_AT_ONCE = 8;
 
     private record Addition(int task, List<Operation> operations) {}
@@ -56,98 +51,74 @@ final class RunLoader {
     }
 
     /**
-     * Creates the queue once no worker of an older release is registered. The caller learns of that from the changed plan,
-     * so this completes only if older workers finish the run instead.
+     * Creates the queue. The caller learns of that from the changed plan, so this completes only if the run must stay on its
+     * pages, because a client of 0.4.0 or earlier has submitted it or has worked on it.
      */
     Mono<Void> createQueue() {
-        // Each transaction fails if an older worker has registered in the meantime.
-        Mono<Void> unused =
-                Mono.defer(() -> createQueue(multi -> multi.create(layout.pages(), null, CreateMode.PERSISTENT)
-                        .delete(layout.pages(), Operation.ANY_VERSION)));
-        Mono<Void> abandoned = Children.of(client, layout.olderWorkers())
-                .map(List::isEmpty)
-                .distinctUntilChanged()
-                .doOnNext(none -> {
-                    if (!none) {
-                        LOG.warn(
-                                "workers of an older release are running {}; this worker waits until they have left",
-                                layout.run());
-                    }
-                })
-                .filter(none -> none)
-                .next()
-                .then(client.raw()
-                        .create(layout.olderWorkers().value(), null)
-                        .onErrorComplete(NodeExistsException.class))
-                .then(Mono.defer(() ->
-                        createQueue(multi -> multi.delete(layout.olderWorkers().value(), Operation.ANY_VERSION))));
+        // Later releases create the page states in the same transaction as the plan.
+        Mono<Boolean> olderSubmitter =
+                client.at(layout.states()).stat().map(states -> !states.pzxid().equals(run.submitted()));
         return RetryPolicy.acrossSessions(
                 client,
                 "starting the run " + layout.run(),
-                (session, id) -> unused.onErrorResume(
-                        NodeExistsException.class,
-                        used -> Mono.firstWithSignal(
-                                run.progress().filter(Progress::isOver).next().then(), abandoned)));
+                (session, id) -> olderSubmitter
+                        .defaultIfEmpty(false)
+                        .flatMap(older -> older ? Mono.empty() : createUnlessOnPages()));
     }
 
-    private Mono<Void> createQueue(UnaryOperator<MultiBuilder> noOlderWorkers) {
+    private Mono<Void> createUnlessOnPages() {
         MultiBuilder multi = client.multi().check(layout.inputs(plan.id()), Operation.ANY_VERSION);
         multi.create(queue.path().value(), null, CreateMode.PERSISTENT);
-        noOlderWorkers.apply(multi).set(layout.plan(), Plan.JSON.write(plan.onQueue()));
+        multi.create(layout.pages(), null, CreateMode.PERSISTENT)
+                .delete(layout.pages(), Operation.ANY_VERSION)
+                .set(layout.plan(), Plan.JSON.write(plan.onQueue()));
         for (ZnodePath directory :
                 List.of(queue.ready(), queue.delayed(), queue.claims(), queue.failed(), queue.consumers())) {
             multi.create(directory.value(), null, CreateMode.PERSISTENT);
         }
         return multi.create(queue.ready().child(RunLayout.LOADER).value(), "0", CreateMode.PERSISTENT)
                 .run()
+                .retryWhen(QuotaWait.of("starting the run " + layout.run()))
                 .onErrorComplete(failure -> failure instanceof NodeExistsException faster
                         && queue.path().value().equals(faster.path()))
-                .then(Mono.never());
+                .then(Mono.<Void>never())
+                .onErrorComplete(NodeExistsException.class);
     }
 
     /** Adds the tasks from the loader's position on. Each transaction also advances that position. */
-    <I> Mono<Void> load(Claim loader, TypedCodec<I> codec) {
+    Mono<Void> load(Claim loader, InputPages<?> pages) {
         String position = loader.path().value();
         Flux<Addition> additions = client.raw()
                 .get(position)
                 .zipWith(run.stateZnodes().next())
-                .flatMapMany(read -> additions(Integer.parseInt(read.getT1().text()), read.getT2(), codec));
+                .flatMapMany(read -> additions(Integer.parseInt(read.getT1().text()), read.getT2(), pages));
         Flux<?> loading = Batches.of(additions, Addition::operations)
-                .concatMap(batch -> loader.fence().run(multi -> {
-                    batch.forEach(addition -> multi.addAll(addition.operations()));
-                    return multi.set(
-                            position,
-                            Integer.toString(batch.get(batch.size() - 1).task() + 1));
-                }))
+                .concatMap(batch -> loader.fence()
+                        .run(multi -> {
+                            batch.forEach(addition -> multi.addAll(addition.operations()));
+                            return multi.set(
+                                    position,
+                                    Integer.toString(batch.get(batch.size() - 1).task() + 1));
+                        })
+                        .retryWhen(QuotaWait.of("adding the tasks of " + layout.run())))
                 .retryWhen(RetryPolicy.of("adding the tasks of " + layout.run()));
         return loader.run(() -> loading, null).then(loader.done()).onErrorComplete(LeaseLostException.class);
     }
 
-    private <I> Flux<Addition> additions(int from, List<Children.Child> stateZnodes, TypedCodec<I> codec) {
+    private Flux<Addition> additions(int from, List<Children.Child> stateZnodes, InputPages<?> pages) {
         Map<String, PageState> states =
                 stateZnodes.stream().collect(Collectors.toMap(Children.Child::name, page -> PageState.of(page.data())));
         return Flux.range(0, plan.pages())
                 .filter(page -> plan.firstOf(page + 1) > from)
                 .flatMapSequential(
-                        page -> client.raw().get(layout.inputs(plan.id(), page)).flatMapIterable(read -> {
-                            List<I> inputs = inputs(codec, read.data());
+                        page -> pages.split(page).flatMapIterable(inputs -> {
                             PageState state = states.getOrDefault(page.toString(), PageState.NEW);
                             return IntStream.range(Math.max(from, plan.firstOf(page)), plan.firstOf(page + 1))
                                     .filter(task -> !state.done().contains(task))
-                                    .mapToObj(task ->
-                                            addition(task, codec.write(inputs.get(task - plan.firstOf(page))), state))
+                                    .mapToObj(task -> addition(task, inputs.get(task - plan.firstOf(page)), state))
                                     .toList();
                         }),
                         PAGES_AT_ONCE);
-    }
-
-    private <I> List<I> inputs(TypedCodec<I> codec, byte @Nullable [] page) {
-        try {
-            return Objects.requireNonNull(codec.list().read(page));
-        } catch (IllegalArgumentException wrongType) {
-            throw new IllegalArgumentException(
-                    "the list of inputs of " + layout.run() + " " + wrongType.getMessage(), wrongType);
-        }
     }
 
     /** Carries over the failures that older workers have recorded. */

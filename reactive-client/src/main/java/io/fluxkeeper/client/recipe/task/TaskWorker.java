@@ -1,32 +1,35 @@
 package io.fluxkeeper.client.recipe.task;
 
+import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.RunLayout;
-import io.fluxkeeper.client.recipe.work.Claim;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.support.TypedCodec;
-import io.fluxkeeper.core.znode.CreateMode;
-import java.util.concurrent.atomic.AtomicReference;
+import io.fluxkeeper.core.protocol.Operation;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** One subscription to {@link Tasks#work}. */
 final class TaskWorker<I, R> {
-    /** The default number of tasks at a time, per unit of the worker's weight. */
-    private static final int CONCURRENCY = 8;
 
     private final Worker worker;
     private final TypedCodec<I> inputs;
     private final TypedCodec<R> results;
     private final Function<? super Task<I>, ? extends Publisher<? extends R>> work;
 
-    /** The consumer, while this worker takes tasks. */
-    private final AtomicReference<@Nullable QueueConsumer> consuming = new AtomicReference<>();
+    /** Positive while this worker takes tasks. */
+    private final AtomicInteger consuming = new AtomicInteger();
+
+    private final Sinks.Empty<Void> drain = Sinks.empty();
 
     private volatile boolean draining;
 
@@ -44,7 +47,7 @@ final class TaskWorker<I, R> {
     /** Completes when the run is over, or this worker has drained. */
     Mono<Void> work(Run run, RetryRules rules) {
         if (run.plan().queue() == null) {
-            return new RunLoader(run).createQueue();
+            return new RunLoader(run).createQueue().then(Mono.defer(() -> workOnPages(run, rules)));
         }
         Mono<Boolean> ended = Mono.defer(() -> draining ? Mono.just(true) : new RunSummary(run).close());
         return run.over()
@@ -60,14 +63,8 @@ final class TaskWorker<I, R> {
     Mono<Void> drained() {
         return Mono.from(worker.drain()).then(Mono.defer(() -> {
             draining = true;
-            QueueConsumer consumer = consuming.get();
-            if (consumer == null) {
-                return Mono.empty();
-            }
-            consumer.stop();
-            return Mono.delay(worker.grace())
-                    .doOnNext(late -> consumer.cancelWork())
-                    .then(Mono.never());
+            drain.tryEmitEmpty();
+            return consuming.get() > 0 ? Mono.never() : Mono.empty();
         }));
     }
 
@@ -76,30 +73,45 @@ final class TaskWorker<I, R> {
     }
 
     private Mono<Void> consume(Run run, RetryRules rules) {
-        int concurrency =
-                worker.concurrency() == Integer.MAX_VALUE ? CONCURRENCY * worker.weight() : worker.concurrency();
         QueueConsumer consumer =
-                new QueueConsumer(run.client(), new ConsumerSpec(run.queue(), worker.name(), concurrency, true), rules);
-        return Mono.using(
-                () -> {
-                    consuming.set(consumer);
-                    return consumer;
-                },
-                same -> consumer.<Void>run(claim -> claim.name().equals(RunLayout.LOADER)
-                                ? new RunLoader(run).load(claim, inputs)
-                                : consumer.attempt(claim, input -> execute(run, claim, input), logged -> {}))
-                        .then(),
-                same -> consuming.compareAndSet(consumer, null));
+                new QueueConsumer(run.client(), ConsumerSpec.ofRun(run.layout().run(), run.queue(), worker), rules);
+        consumer.drainWhen(drain.asMono());
+        return whileConsuming(consumer.<Void>run(claim -> claim.name().equals(RunLayout.LOADER)
+                ? new RunLoader(run).load(claim, new InputPages<>(run, inputs))
+                : consumer.attempt(
+                        claim,
+                        input -> execute(run, RunLayout.taskOf(claim.name()), input, claim.failures(), claim.fence())
+                                .doOnNext(claim::record)
+                                .then(),
+                        logged -> {})));
     }
 
+    private Mono<Void> workOnPages(Run run, RetryRules rules) {
+        Flux<Void> pages = Partitions.of(run.layout().pages(), run.plan().pages())
+                .work(
+                        run.client(),
+                        worker.drainWhen(drain.asMono()),
+                        page -> new PageRunner(run, rules, this, page).run(new InputPages<>(run, inputs)));
+        // A finished page stays idle, so the worker joins anew when retryFailed has reopened tasks.
+        AtomicInteger failed = new AtomicInteger(Integer.MAX_VALUE);
+        return whileConsuming(run.progress()
+                .filter(now -> failed.getAndSet(now.failed()) > now.failed() || now.isOver())
+                .switchMap(now -> now.isOver() ? Mono.just(now) : pages.then(Mono.just(now)))
+                .take(1));
+    }
+
+    private Mono<Void> whileConsuming(Flux<?> tasks) {
+        return Mono.using(consuming::incrementAndGet, count -> tasks.then(), count -> consuming.decrementAndGet());
+    }
+
+    /** Makes one attempt, and emits the write that records its result. */
     @SuppressWarnings("NullAway") // the input is null only if null was submitted
-    private Mono<Void> execute(Run run, Claim claim, byte @Nullable [] input) {
-        Task<I> task = new Task<>(RunLayout.taskOf(claim.name()), inputs.read(input), claim.failures(), claim.fence());
-        return Mono.<R>from(OverrunDetector.nonNull(work.apply(task)))
+    Mono<Operation> execute(Run run, int task, byte @Nullable [] data, int failures, Fence fence) {
+        return new InputPages<>(run, inputs)
+                .decode(task, data)
+                .flatMap(input -> Mono.<R>from(
+                        OverrunDetector.nonNull(work.apply(new Task<>(task, input.orElse(null), failures, fence)))))
                 .singleOptional()
-                .map(result -> results.write(result.orElse(null)))
-                .doOnNext(result -> claim.onCommit(
-                        multi -> multi.create(run.layout().result(task.number()), result, CreateMode.PERSISTENT)))
-                .then();
+                .map(result -> Batches.create(run.layout().result(task), results.write(result.orElse(null))));
     }
 }

@@ -165,7 +165,7 @@ public final class Tasks<I, R> {
                     timeLimitMillis);
             return names(client, layout.run().value())
                     .flatMap(existing -> prepare(client, existing))
-                    .then(store(client, plan, tasks));
+                    .then(store(client.forRecipe(layout.run()), plan, tasks));
         });
     }
 
@@ -238,7 +238,7 @@ public final class Tasks<I, R> {
             }
             TaskWorker<I, R> running =
                     new TaskWorker<>(worker, new TypedCodec<>(client.codec(), inputs), resultCodec(client), work);
-            Flux<Boolean> ended = Run.follow(client, layout)
+            Flux<Boolean> ended = Run.follow(client.forRecipe(layout.run()), layout)
                     .switchMap(found -> running.isDraining()
                             ? Mono.just(true)
                             : found.map(run ->
@@ -306,10 +306,10 @@ public final class Tasks<I, R> {
     private Mono<Run> current(FluxkeeperClient client) {
         return client.raw()
                 .get(layout.plan())
-                .mapNotNull(read -> Plan.JSON.read(read.data()))
-                .zipWith(
-                        client.at(layout.over()).stat().hasElement(),
-                        (plan, over) -> new Run(client, layout, plan, over));
+                .flatMap(plan -> client.at(layout.over())
+                        .exists()
+                        .mapNotNull(over ->
+                                Run.of(client.forRecipe(layout.run()), layout, plan.data(), plan.stat(), over)));
     }
 
     /** Subscribes to {@code then} while the run exists, and anew whenever the run changes its phase. */

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
+import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;
@@ -27,6 +28,9 @@ import reactor.core.publisher.Mono;
  * second ephemeral znode with a unique name. That znode is the fence, and every transaction that ends the claim deletes it.
  */
 final class AssembledClaim implements Claim.Terms {
+    /** The prefix of the second znode. */
+    static final String GRANT = "grant-";
+
     private final FluxkeeperClient session;
     private final QueueLayout queue;
     private final String consumer;
@@ -41,7 +45,7 @@ final class AssembledClaim implements Claim.Terms {
         this.consumer = consumer;
         this.element = queue.ready().child(name);
         this.claim = queue.claims().child(name);
-        this.grant = queue.claims().child("grant-" + consumer + "-" + number);
+        this.grant = queue.claims().child(GRANT + consumer + "-" + number);
     }
 
     /** Completes empty if the element is already claimed or no longer exists. */
@@ -60,27 +64,21 @@ final class AssembledClaim implements Claim.Terms {
                         .onErrorComplete(NoNodeException.class))));
     }
 
-    /** Counts the start in the element's version. That rewrites the data, so only tasks, which limit their starts, do it. */
+    /** Counts the start in the element's version, as the service does, unless the element is read-only. */
     private Mono<Claim> started(ClaimSource source, Zxid token, ServerReply.Data found) {
         read = found;
         String name = element.name();
-        Claim made = new Claim(
-                source,
-                new RecipeItem.Claimed(
-                        token,
-                        name,
-                        token,
-                        ElementName.failures(name),
-                        found.stat().version() + 1,
-                        found.data()),
-                this);
-        return source.spec.untilEmpty()
-                ? session.multi()
-                        .addAll(checks())
-                        .set(element.value(), found.data(), found.stat().version())
-                        .run()
-                        .thenReturn(made)
-                : Mono.just(made);
+        int version = found.stat().version();
+        return session.multi()
+                .addAll(checks())
+                .set(element.value(), found.data(), version)
+                .run()
+                .onErrorComplete(Permissions::isDenied)
+                .thenReturn(new Claim(
+                        source,
+                        new RecipeItem.Claimed(
+                                token, name, token, ElementName.failures(name), version + 1, found.data()),
+                        this));
     }
 
     @Override

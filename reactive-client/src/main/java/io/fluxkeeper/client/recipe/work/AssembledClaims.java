@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -44,13 +45,18 @@ final class AssembledClaims extends ClaimSource {
     private volatile Sinks.Empty<Void> demanded = Sinks.empty();
     private volatile boolean running = true;
 
-    AssembledClaims(ConsumerSpec spec, LeaseTimer lease, FluxSink<Claim> sink) {
+    private final Mono<Void> upgraded;
+
+    /** @param upgraded completes when the consumer should register again. Its running work keeps its claims */
+    AssembledClaims(ConsumerSpec spec, LeaseTimer lease, FluxSink<Claim> sink, Mono<Void> upgraded) {
         super(spec, lease, sink);
+        this.upgraded = upgraded;
     }
 
     /** Only the waits are ever cancelled, so the outcome of each write is seen. */
     @Override
     void start(Context context) {
+        upgraded.thenReturn(new Claim.Lost()).takeUntilOther(stopped.asMono()).subscribe(sink::error);
         ZnodePath registration = queue.consumers().child(name);
         Mono<?> prepared =
                 spec.untilEmpty() ? session.raw().get(queue.ready().value()) : AssembledQueue.prepare(session, queue);
@@ -109,37 +115,36 @@ final class AssembledClaims extends ClaimSource {
 
     private Mono<Void> claimOrWait(Zxid seen, long waitMillis) {
         int wanted = demand.get();
+        AtomicBoolean avoids = new AtomicBoolean();
         return names(queue.claims())
                 .collect(Collectors.toSet())
-                .flatMap(taken -> names(queue.ready())
-                        .filter(element -> !taken.contains(element))
+                .flatMap(taken -> eligible(names(queue.ready()).filter(element -> !taken.contains(element)), avoids)
                         .take((long) wanted + SPARE_CANDIDATES)
-                        .collectList())
-                .flatMap(unclaimed -> eligible(unclaimed)
-                        .flatMap(candidates -> candidates.isEmpty()
-                                ? idle(
-                                        seen,
-                                        unclaimed.isEmpty() ? waitMillis : Math.min(waitMillis, AVOIDED_POLL_MILLIS))
-                                : Flux.range(0, Math.min(wanted, candidates.size()))
-                                        .flatMap(slot -> claimOneOf(candidates).materialize())
-                                        .filter(Signal::isOnError)
-                                        .takeLast(1)
-                                        .dematerialize()
-                                        .then()));
+                        .collect(Collectors.toCollection(ConcurrentLinkedQueue<String>::new)))
+                .flatMap(candidates -> candidates.isEmpty()
+                        ? idle(seen, avoids.get() ? Math.min(waitMillis, AVOIDED_POLL_MILLIS) : waitMillis)
+                        : Flux.range(0, Math.min(wanted, candidates.size()))
+                                .flatMap(slot -> claimOneOf(candidates).materialize())
+                                .filter(Signal::isOnError)
+                                .takeLast(1)
+                                .dematerialize()
+                                .then());
     }
 
-    private Mono<Queue<String>> eligible(List<String> unclaimed) {
-        boolean failedHere = unclaimed.stream()
-                .anyMatch(element -> Avoidance.in(element).consumers().contains(name));
-        Flux<String> consumers =
-                failedHere ? names(queue.consumers()).onErrorComplete(RefusedException.class) : Flux.empty();
-        return consumers
+    /** @param failedHere set if this consumer has failed one of the elements */
+    private Flux<String> eligible(Flux<String> unclaimed, AtomicBoolean failedHere) {
+        Mono<List<String>> consumers = names(queue.consumers())
+                .onErrorComplete(RefusedException.class)
                 .take(Avoidance.CONSUMERS_MAX + 1)
                 .collectList()
-                .map(registered -> unclaimed.stream()
-                        .filter(element ->
-                                !Avoidance.in(element).excludes(name, registered, AssembledQueue.nowMillis()))
-                        .collect(Collectors.toCollection(ConcurrentLinkedQueue::new)));
+                .doOnNext(read -> failedHere.set(true))
+                .cache();
+        return unclaimed.filterWhen(element -> {
+            Avoidance avoidance = Avoidance.in(element);
+            return avoidance.consumers().contains(name)
+                    ? consumers.map(registered -> !avoidance.excludes(name, registered, AssembledQueue.nowMillis()))
+                    : Mono.just(true);
+        });
     }
 
     private Mono<Void> idle(Zxid seen, long waitMillis) {

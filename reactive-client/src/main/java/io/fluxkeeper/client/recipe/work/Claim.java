@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.OutcomeUnknownException;
@@ -9,6 +10,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
+import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.protocol.ClaimId;
@@ -19,14 +21,12 @@ import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -59,12 +59,13 @@ public final class Claim {
     private final WorkScope scope;
     private final Fence fence;
     private final Sinks.Empty<Void> revoked = Sinks.empty();
+    private final Sinks.Empty<Void> ended = Sinks.empty();
 
-    /** The writes that commit with the element's removal. Guarded by this object's monitor, as is {@link #finishing}. */
-    private final List<UnaryOperator<MultiBuilder>> commitWrites = new ArrayList<>();
+    private final CommitWrites commitWrites;
 
-    private boolean finishing;
     private volatile boolean finished;
+    private volatile @Nullable Operation result;
+    private volatile Mono<Void> beforeEnd = Mono.empty();
 
     Claim(ClaimSource source, RecipeItem.Claimed element, Terms terms) {
         this.source = source;
@@ -72,7 +73,8 @@ public final class Claim {
         this.terms = terms;
         String description = "the element " + path();
         this.scope = new WorkScope(description, source.lease);
-        this.fence = Fence.ofClaim(source.session, description, element.token(), terms.checks(), this::onCommit);
+        this.commitWrites = new CommitWrites(path());
+        this.fence = Fence.ofClaim(source.session, description, element.token(), terms.checks(), commitWrites::add);
     }
 
     public String name() {
@@ -110,22 +112,39 @@ public final class Claim {
                         .onErrorMap(NoNodeException.class, deleted -> new Lost());
     }
 
-    /** Adds writes to the transaction that removes the element. */
-    public synchronized void onCommit(UnaryOperator<MultiBuilder> operations) {
-        if (finishing) {
-            throw new IllegalStateException("onCommit must be called before the work on " + path() + " ends");
-        }
-        commitWrites.add(operations);
-    }
-
-    private synchronized List<UnaryOperator<MultiBuilder>> takeCommitWrites() {
-        finishing = true;
-        return List.copyOf(commitWrites);
-    }
-
     /** Returns false if the consumer has stopped, and has given this claim back. */
     boolean begin() {
         return source.begin(this);
+    }
+
+    /** Sets the write that records a task's result. Unlike the commit writes, it waits for room in a quota. */
+    public void record(Operation write) {
+        result = write;
+    }
+
+    FluxkeeperClient session() {
+        return source.session;
+    }
+
+    /** Sets a step that runs after the work has stopped, however the claim ends. The step must not fail. */
+    void beforeEnd(Mono<Void> step) {
+        beforeEnd = step;
+    }
+
+    /** Completes when the element has been finished or given back, or the session is over. */
+    Mono<Void> ended() {
+        return ended.asMono();
+    }
+
+    /** Like {@link #ended}, but does not wait for a service that is out of reach. */
+    Mono<Void> endedOrExpired() {
+        return Mono.firstWithSignal(ended(), Mono.defer(source.lease::awaitExpiry));
+    }
+
+    /** Fails with {@link Lost} when the work must stop. */
+    <T> Mono<T> lost() {
+        return Mono.firstWithSignal(revoked.asMono(), source.lease.awaitExpiry())
+                .then(Mono.error(Lost::new));
     }
 
     /** Cancels the work. */
@@ -135,62 +154,72 @@ public final class Claim {
 
     /** Runs the work until it ends, exceeds the time limit, or another consumer could get the element. */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, @Nullable Duration timeLimit) {
-        Mono<Void> lost = Mono.firstWithSignal(revoked.asMono(), source.lease.awaitExpiry())
-                .then(Mono.error(Lost::new));
-        Mono<Void> stop = timeLimit == null
-                ? lost
-                : lost.timeout(
-                        timeLimit,
-                        Mono.error(() -> new TimeoutException(
-                                "the work exceeded its time limit of " + timeLimit.toMillis() + " ms")));
+        Mono<Void> stop = RetryRules.within(timeLimit, lost());
         return source.lease.requireValid().onErrorMap(expired -> new Lost()).thenMany(scope.run(work, stop));
     }
 
     /** Removes the element and the claim, and applies the commit writes, in one transaction. */
     public Mono<Void> done() {
-        return Mono.defer(() -> finish(Disposition.DONE, 0, 0, null, takeCommitWrites()));
+        Mono<Void> once = Mono.defer(() -> finish(Disposition.DONE, 0, 0, null));
+        return once.onErrorResume(
+                this::isResultOverQuota,
+                full -> Mono.firstWithSignal(
+                        lost(),
+                        once.retryWhen(QuotaWait.of("the result of " + path()).filter(this::isResultOverQuota))));
+    }
+
+    private boolean isResultOverQuota(Throwable failure) {
+        Operation write = result;
+        return write != null
+                && QuotaWait.isExceeded(failure)
+                && write.target().equals(((RefusedException) failure).path());
     }
 
     Mono<Void> retry(long delayMillis, Duration avoid) {
-        return finish(Disposition.RETRY, delayMillis, avoid.toMillis(), null, List.of());
+        return finish(Disposition.RETRY, delayMillis, avoid.toMillis(), null);
     }
 
     Mono<Void> setAside(String reason) {
         String shortened = reason.substring(0, Math.min(reason.length(), RecipeOperation.Finish.REASON_CHARACTERS_MAX));
         // Encoding replaces half of a surrogate pair, which a request must not contain.
-        return finish(Disposition.FAIL, 0, 0, new String(shortened.getBytes(UTF_8), UTF_8), List.of());
+        return finish(Disposition.FAIL, 0, 0, new String(shortened.getBytes(UTF_8), UTF_8));
     }
 
     /** Gives the element back once the work has stopped, unless the claim has ended. */
     void release() {
         if (finished) {
-            source.ended(this);
+            end();
         } else {
-            OwnZnodes.inBackground(finish(Disposition.RELEASE, 0, 0, null, List.of())
+            OwnZnodes.inBackground(finish(Disposition.RELEASE, 0, 0, null)
                     .onErrorComplete(Lost.class)
-                    .doFinally(end -> source.ended(this)));
+                    .doFinally(signal -> end()));
         }
     }
 
-    private Mono<Void> finish(
-            Disposition outcome,
-            long delayMillis,
-            long avoidMillis,
-            @Nullable String reason,
-            List<UnaryOperator<MultiBuilder>> writes) {
+    /** Marks the claim as ended without a write. */
+    void end() {
+        source.ended(this);
+        ended.tryEmitEmpty();
+    }
+
+    private Mono<Void> finish(Disposition outcome, long delayMillis, long avoidMillis, @Nullable String reason) {
         RecipeOperation.Finish finish = new RecipeOperation.Finish(
                 source.spec.queue().path(), name(), element.token(), outcome, delayMillis, avoidMillis, reason);
         AtomicBoolean maybeApplied = new AtomicBoolean();
         Mono<Void> once = Mono.defer(() -> terms.ending(finish))
                 .switchIfEmpty(Mono.error(Lost::new))
-                .flatMap(ending -> commit(ending, writes))
+                .flatMap(ending -> commit(ending, outcome))
                 .doOnError(OutcomeUnknownException.class, unknown -> maybeApplied.set(true));
+        // A commit write may exceed a quota that concerns no other element, so it must not keep its slot.
+        Predicate<Throwable> mayPass =
+                failure -> mayPass(failure) || outcome != Disposition.DONE && QuotaWait.isExceeded(failure);
         return scope.stopped()
+                .then(Mono.defer(() -> beforeEnd))
                 .then(once)
                 .onErrorResume(
-                        Claim::mayPass,
+                        mayPass,
                         first -> once.retryWhen(RetryPolicy.of("finishing the element " + path())
-                                .filter(Claim::mayPass)))
+                                .filter(mayPass)))
                 .onErrorComplete(failure -> failure instanceof Lost
                         && maybeApplied.get()
                         && !source.lease.left().isZero())
@@ -198,14 +227,11 @@ public final class Claim {
                 .doOnSuccess(applied -> finished = true);
     }
 
-    private Mono<Void> commit(List<Operation> ending, List<UnaryOperator<MultiBuilder>> writes) {
-        MultiBuilder fenced = source.session.multi().addAll(ending);
-        MultiBuilder multi = fenced;
-        for (UnaryOperator<MultiBuilder> write : writes) {
-            multi = write.apply(multi);
-        }
-        if (multi != fenced) {
-            throw new IllegalArgumentException("onCommit must return the builder that it was given");
+    private Mono<Void> commit(List<Operation> ending, Disposition outcome) {
+        MultiBuilder multi = source.session.multi().addAll(ending);
+        if (outcome == Disposition.DONE) {
+            Operation last = result;
+            commitWrites.addTo(multi).addAll(last == null ? List.of() : List.of(last));
         }
         return multi.run()
                 .then()
@@ -220,7 +246,6 @@ public final class Claim {
     private static boolean mayPass(Throwable failure) {
         return failure instanceof RetryableException
                 || failure instanceof OutcomeUnknownException
-                || failure instanceof RefusedException refused
-                        && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);
+                || failure instanceof RefusedException refused && refused.code() == ErrorCode.TREE_FULL;
     }
 }

@@ -5,6 +5,8 @@ import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,7 +47,13 @@ abstract class ClaimSource {
 
     private static Flux<Claim> inSession(LeaseTimer lease, ConsumerSpec spec) {
         Fallback fallback = Fallback.of(lease.client());
-        Flux<Claim> assembled = Flux.create(sink -> new AssembledClaims(spec, lease, sink).open());
+        Mono<?> probe = lease.client()
+                .raw()
+                .multi(List.of(new RecipeOperation.Leave(spec.queue().path(), Zxid.ZERO, List.of())));
+
+        Flux<Claim> assembled = Flux.create(sink -> new AssembledClaims(
+                        spec, lease, sink, fallback.isNeeded() ? fallback.awaitUpgrade(probe) : Mono.never())
+                .open());
         Flux<Claim> served = Flux.create(sink -> new ServiceClaims(spec, lease, sink).open());
 
         return (fallback.isNeeded() ? assembled : served.onErrorResume(fallback::isNeededAfter, rejected -> assembled))

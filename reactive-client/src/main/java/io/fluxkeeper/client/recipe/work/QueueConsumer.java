@@ -1,12 +1,14 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.client.recipe.support.RecipeMeters;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -35,12 +39,30 @@ public final class QueueConsumer {
     /** A consumer appears to be broken after this many failures in a row. */
     private static final int BROKEN_FAILURES = 3;
 
+    /** After this many failures in a row, a consumer could use up the last attempts of a whole backlog. */
+    private static final int HOPELESS_FAILURES = 100;
+
+    /** How long such a consumer leaves a last attempt to others. */
+    private static final Duration HOPELESS_AVOIDANCE = Duration.ofDays(1);
+
     /** How long a free slot stays unused so that the stream can fail. It is used again if other work takes longer. */
-    private static final Duration DRAIN_WAIT = Duration.ofSeconds(2);
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(10);
+
+    /** How long work without a time limit can keep the stream from failing. */
+    private static final Duration FAILURE_DELAY_MAX = Duration.ofMinutes(5);
+
+    /** How long the client's close waits for running work by default, unless the session timeout is short. */
+    private static final Duration CLOSE_GRACE = Duration.ofSeconds(5);
+
+    /** A job that runs this long counts only towards {@link ConsumerSpec#concurrencyMax}. */
+    private static final Duration SLOW_JOB = Duration.ofSeconds(2);
 
     private final FluxkeeperClient client;
     private final ConsumerSpec spec;
     private final RetryRules rules;
+    private final CrashGuard crashes;
+    private final JobFailures failures;
+    private final Disposable.Composite resources = Disposables.composite();
     private final Sinks.Empty<Void> stopping = Sinks.empty();
     private final AtomicInteger failuresInARow = new AtomicInteger();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -48,43 +70,108 @@ public final class QueueConsumer {
     /** The number of results that the subscriber has not received, of elements whose removal has been submitted. */
     private final AtomicInteger undelivered = new AtomicInteger();
 
-    // Guarded by this object's monitor.
+    /** The claims that have begun and not ended. Guarded by this object's monitor. */
     private final Set<Claim> running = new LinkedHashSet<>();
-    private final Set<Claim> slow = new HashSet<>();
+
+    /** Completes when a free slot may take its next element. */
+    private volatile Mono<Void> pause = Mono.empty();
+
+    private volatile boolean stopped;
+    private volatile boolean closing;
 
     public QueueConsumer(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules) {
         this.client = client;
         this.spec = spec;
         this.rules = rules;
+        this.crashes = new CrashGuard(spec, rules);
+        this.failures = new JobFailures(client, spec.recipe(), rules);
     }
 
     /** Passes each claim to the handler, and releases the claim if the handler has not ended it. Subscribe once. */
     public <R> Flux<R> run(Function<Claim, Publisher<R>> handler) {
-        return ClaimSource.claims(client, spec)
-                .takeUntilOther(stopping.asMono())
-                .flatMap(
-                        claim -> Flux.using(
-                                        () -> begin(claim),
-                                        begun -> begun ? handler.apply(claim) : Flux.<R>empty(),
-                                        begun -> end(claim))
-                                .onErrorComplete(Claim.Lost.class)
-                                .concatWith(Mono.defer(this::beforeNext).then(Mono.empty())),
-                        Math.min(spec.concurrency(), RecipeOperation.CLAIMS_MAX))
-                .concatWith(Mono.fromSupplier(failure::get).flatMap(Mono::error));
+        Mono<R> closed = Mono.defer(
+                () -> closing ? client.sessionEvents().then(Mono.error(ClientClosedException::new)) : Mono.empty());
+        return claims().flatMap(
+                        claim -> handle(claim, handler)
+                                .concatWith(Mono.defer(() -> pause).then(Mono.empty())),
+                        spec.concurrencyMax())
+                .concatWith(Mono.fromSupplier(failure::get).flatMap(Mono::error))
+                .concatWith(closed)
+                .doFirst(this::open)
+                .doFinally(end -> whenRunning(Claim::ended).subscribe(null, null, resources::dispose));
+    }
+
+    private void open() {
+        resources.add(client.recipeHost().drainBeforeClose(Mono.defer(() -> {
+            closing = true;
+            stop();
+            return whenRunning(Claim::endedOrExpired).timeout(closeGrace(), Mono.empty());
+        })));
+        resources.add(client.beforeClose(Mono.fromRunnable(this::cancelWork).then(whenRunning(Claim::endedOrExpired))));
+        resources.add(RecipeMeters.of(client)
+                .sampleQueue(spec.recipe(), Mono.defer(() -> QueueBacklog.of(client, spec.queue()))));
+    }
+
+    private Duration closeGrace() {
+        return spec.grace().isZero()
+                ? Collections.min(List.of(CLOSE_GRACE, client.sessionTimeout().dividedBy(2)))
+                : spec.grace();
+    }
+
+    private Flux<Claim> claims() {
+        Flux<Claim> claims = Flux.defer(() -> stopped ? Flux.empty() : ClaimSource.claims(client, spec));
+        if (spec.concurrencyMax() > spec.concurrency()) {
+            Semaphore slowSlots = new Semaphore(spec.concurrencyMax() - spec.concurrency());
+            claims = claims.flatMap(
+                    claim -> Flux.just(claim)
+                            .concatWith(untilSlow(claim, slowSlots).then(Mono.empty())),
+                    spec.concurrency());
+        }
+        return claims.takeUntilOther(stopping.asMono());
+    }
+
+    /** Completes when the job has ended, or has moved to a slot for slow jobs. */
+    private static Mono<Void> untilSlow(Claim claim, Semaphore slowSlots) {
+        return claim.ended().timeout(SLOW_JOB, Mono.defer(() -> {
+            if (!slowSlots.tryAcquire()) {
+                return claim.ended();
+            }
+            claim.ended().subscribe(null, null, slowSlots::release);
+            return Mono.empty();
+        }));
+    }
+
+    private <R> Flux<R> handle(Claim claim, Function<Claim, Publisher<R>> handler) {
+        return Flux.using(
+                        () -> begin(claim),
+                        begun -> begun && !stopped ? handler.apply(claim) : Flux.<R>empty(),
+                        begun -> {
+                            if (begun) {
+                                claim.release();
+                            } else {
+                                claim.end();
+                            }
+                        })
+                .onErrorComplete(Claim.Lost.class);
     }
 
     private synchronized boolean begin(Claim claim) {
+        claim.ended().subscribe(null, null, () -> ended(claim));
         return claim.begin() && running.add(claim);
     }
 
-    private void end(Claim claim) {
-        synchronized (this) {
-            slow.remove(claim);
-            if (!running.remove(claim)) {
-                return;
-            }
-        }
-        claim.release();
+    private synchronized void ended(Claim claim) {
+        running.remove(claim);
+        crashes.ended(claim);
+    }
+
+    private synchronized List<Claim> running() {
+        return List.copyOf(running);
+    }
+
+    /** Completes when the event has happened for each claim that is running now. */
+    private Mono<Void> whenRunning(Function<Claim, Mono<Void>> event) {
+        return Mono.defer(() -> Mono.when(running().stream().map(event).toList()));
     }
 
     /**
@@ -96,10 +183,18 @@ public final class QueueConsumer {
             Claim claim,
             Function<byte @Nullable [], ? extends Publisher<? extends R>> work,
             Consumer<Throwable> failed) {
-        if (spec.untilEmpty() && claim.starts() > RetryRules.STARTS_MAX) {
-            return claim.setAside("the task was started " + RetryRules.STARTS_MAX + " times but never finished")
-                    .thenMany(Flux.empty());
-        }
+        return crashes.admit(claim)
+                .flatMap(starts -> claim.setAside(
+                                failures.reportCrashes(claim.path(), spec.untilEmpty() ? "task" : "element", starts))
+                        .thenReturn(false))
+                .defaultIfEmpty(true)
+                .flatMapMany(admitted -> admitted && !stopped ? this.<R>execute(claim, work, failed) : Flux.empty());
+    }
+
+    private <R> Flux<R> execute(
+            Claim claim,
+            Function<byte @Nullable [], ? extends Publisher<? extends R>> work,
+            Consumer<Throwable> failed) {
         return claim.data()
                 .flatMapMany(data -> claim.<R>run(() -> work.apply(data.orElse(null)), rules.timeLimit()))
                 .collectList()
@@ -130,53 +225,57 @@ public final class QueueConsumer {
     }
 
     private Mono<Void> countFailure(Claim claim, Throwable why) {
-        int failures = claim.failures() + 1;
-        boolean broken =
-                failuresInARow.updateAndGet(before -> Math.min(BROKEN_FAILURES, before + 1)) == BROKEN_FAILURES;
-        LOG.warn("attempt {} of {} at {} failed: {}", failures, rules.attempts(), claim.path(), why.toString());
-        return failures >= rules.attempts()
-                ? claim.setAside(why.toString())
-                : claim.retry(
-                        rules.delayMillis(failures),
-                        !broken ? AVOIDANCE : failures == rules.attempts() - 1 ? LAST_AVOIDANCE : BROKEN_AVOIDANCE);
+        int failed = claim.failures() + 1;
+        int inARow = failuresInARow.updateAndGet(before -> Math.min(HOPELESS_FAILURES, before + 1));
+        String reason = failures.report(claim.path(), failed, why);
+        return failed >= rules.attempts()
+                ? claim.setAside(reason)
+                : claim.retry(rules.delayMillis(failed), avoidance(inARow, failed == rules.attempts() - 1));
     }
 
-    /** Fails the stream as soon as that cancels no work. */
+    private static Duration avoidance(int failuresInARow, boolean lastAttempt) {
+        if (failuresInARow < BROKEN_FAILURES) {
+            return AVOIDANCE;
+        }
+        if (!lastAttempt) {
+            return BROKEN_AVOIDANCE;
+        }
+        return failuresInARow < HOPELESS_FAILURES ? LAST_AVOIDANCE : HOPELESS_AVOIDANCE;
+    }
+
+    /** Stops taking elements once the work that is running now has ended, and fails the stream after the remaining work. */
     public void failWhenIdle(Throwable why) {
-        failure.compareAndSet(null, why);
+        if (!failure.compareAndSet(null, why)) {
+            return;
+        }
+        pause = stopping.asMono().timeout(FAILURE_PAUSE, Mono.empty()).cache();
+        resources.add(whenRunning(Claim::ended).subscribe(null, null, this::stop));
+        if (rules.timeLimit() == null) {
+            resources.add(Mono.delay(FAILURE_DELAY_MAX).subscribe(late -> cancelWork()));
+        }
     }
 
-    /** Completes when a slot may take its next element. */
-    private Mono<Void> beforeNext() {
-        if (failure.get() == null) {
-            return Mono.empty();
-        }
-        synchronized (this) {
-            if (!running.isEmpty()) {
-                return slow.isEmpty()
-                        ? stopping.asMono().timeout(DRAIN_WAIT, Mono.fromRunnable(this::markSlow))
-                        : Mono.empty();
-            }
-        }
+    /** Drains this consumer when the signal emits or completes. If the signal fails, so does the stream. */
+    public void drainWhen(Publisher<?> signal) {
+        resources.add(Mono.from(signal)
+                .doOnError(why -> failure.compareAndSet(null, why))
+                .onErrorComplete()
+                .subscribe(null, null, this::drain));
+    }
+
+    /** Takes no more elements, and gives those back that do not finish within the grace period. The stream then ends. */
+    private void drain() {
         stop();
-        return Mono.empty();
+        resources.add(Mono.delay(spec.grace()).subscribe(late -> cancelWork()));
     }
 
-    private synchronized void markSlow() {
-        slow.addAll(running);
-    }
-
-    /** Takes no more elements. The stream ends when the running work has. */
-    public void stop() {
+    private void stop() {
+        stopped = true;
         stopping.tryEmitEmpty();
     }
 
-    /** Cancels the running work, and gives its elements back. */
-    public void cancelWork() {
-        List<Claim> cancelled;
-        synchronized (this) {
-            cancelled = List.copyOf(running);
-        }
-        cancelled.forEach(Claim::revoke);
+    private void cancelWork() {
+        stop();
+        running().forEach(Claim::revoke);
     }
 }

@@ -1,7 +1,9 @@
 package io.fluxkeeper.client.recipe.work;
 
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * What happens to work that fails or takes too long.
@@ -14,7 +16,7 @@ public record RetryRules(
         int attempts, Duration firstDelay, @Nullable Duration timeLimit) {
     public static final Duration USUAL_DELAY = Duration.ofSeconds(1);
 
-    /** An element that was started this often without an outcome probably crashes its consumers, and is set aside. */
+    /** A task that was started this often without an outcome probably crashes its workers, and is set aside. */
     public static final int STARTS_MAX = 20;
 
     private static final Duration GROWN_DELAY_MAX = Duration.ofMinutes(1);
@@ -37,7 +39,17 @@ public record RetryRules(
         return value;
     }
 
-    long delayMillis(int failures) {
+    /** Fails the work when it exceeds the time limit, if there is one. */
+    public static <T> Mono<T> within(@Nullable Duration limit, Mono<T> work) {
+        return limit == null
+                ? work
+                : work.timeout(
+                        limit,
+                        Mono.error(() -> new TimeoutException(
+                                "the work exceeded its time limit of " + limit.toMillis() + " ms")));
+    }
+
+    public long delayMillis(int failures) {
         long first = firstDelay.toMillis();
         return Math.max(first, Math.min(first << Math.min(failures - 1, DOUBLINGS_MAX), GROWN_DELAY_MAX.toMillis()));
     }

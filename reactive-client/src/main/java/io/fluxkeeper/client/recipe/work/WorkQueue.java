@@ -43,8 +43,10 @@ public final class WorkQueue {
                                 : refused);
         return Mono.using(
                 () -> PutOrder.next(client),
-                ticket ->
-                        Fallback.of(client).choose(operation, () -> AssembledQueue.enqueue(client, put, ticket, full)),
+                ticket -> Fallback.of(client)
+                        .choose(
+                                operation,
+                                () -> AssembledQueue.enqueue(client.forRecipe(put.path()), put, ticket, full)),
                 PutOrder.Ticket::close);
     }
 
@@ -71,8 +73,11 @@ public final class WorkQueue {
 
     /** Lists the dead letters in queue order. */
     public static Flux<FailedElement> failed(FluxkeeperClient client, QueueLayout queue) {
+        // All names are read first: a caller that requeues the elements would otherwise meet them again when they fail.
         return client.at(queue.failed().value())
                 .childNames()
+                .collectList()
+                .flatMapIterable(names -> names)
                 .flatMapSequential(name -> failed(client, queue.failed().child(name)), READS_AT_ONCE)
                 .onErrorComplete(NoNodeException.class);
     }

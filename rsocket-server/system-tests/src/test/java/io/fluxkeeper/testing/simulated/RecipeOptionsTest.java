@@ -1,12 +1,10 @@
 package io.fluxkeeper.testing.simulated;
 
+import static io.fluxkeeper.testing.simulated.Jobs.logOf;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -46,7 +44,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -367,19 +364,6 @@ class RecipeOptionsTest {
             assertThatThrownBy(() -> ensemble.await(Counter.of("/count").add(client, 1)))
                     .hasMessage("/count is not a 64-bit integer");
         });
-    }
-
-    private static List<String> logOf(Class<?> source, Runnable action) {
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(source);
-        lines.start();
-        logger.addAppender(lines);
-        try {
-            action.run();
-        } finally {
-            logger.detachAppender(lines);
-        }
-        return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     @Test

@@ -1,0 +1,103 @@
+package io.fluxkeeper.testing.simulated;
+
+import static io.fluxkeeper.testing.simulated.Jobs.QUEUE;
+import static io.fluxkeeper.testing.simulated.Jobs.RUN;
+import static io.fluxkeeper.testing.simulated.Jobs.WORKER;
+import static io.fluxkeeper.testing.simulated.Jobs.fill;
+import static io.fluxkeeper.testing.simulated.Jobs.numbers;
+import static io.fluxkeeper.testing.simulated.Jobs.simulate;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.Work;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.partition.Worker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+
+/** A consumer that drains or closes takes nothing new, and keeps what it finishes. */
+class JobShutdownTest {
+    private final List<Integer> started = new ArrayList<>();
+
+    private Mono<Integer> job(int number, Duration length) {
+        started.add(number);
+        return Work.withCleanup(Mono.delay(length).thenReturn(number), Mono.delay(ofMillis(200)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aClosingConsumerCommitsWhatFinishesAndClaimsNoMore(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(fill(client, 2));
+            FluxkeeperClient closing = ensemble.client();
+            var consumer = QUEUE.consume(closing, 4, n -> job(n, n == 0 ? ofMillis(500) : ofMinutes(1)))
+                    .then()
+                    .toFuture();
+            ensemble.runUntil(() -> started.size() == 2);
+
+            ensemble.await(closing.close().and(Mono.delay(ofMillis(100)).then(QUEUE.put(client, 2))));
+
+            assertThat(started).containsExactly(0, 1);
+            assertThat(ensemble.await(client.at("/queue/ready")
+                            .children()
+                            .map(element -> element.text() + " started "
+                                    + element.stat().version())
+                            .collectList()))
+                    .containsExactly("1 started 1", "2 started 0");
+            assertThatThrownBy(() -> ensemble.await(Mono.fromFuture(consumer)))
+                    .isInstanceOf(ClientClosedException.class);
+        });
+    }
+
+    @Test
+    void aClosingTaskWorkerUsesItsGraceAlsoForWorkUnderALock() {
+        simulate((ensemble, client) -> {
+            ensemble.await(RUN.submit(client, numbers(3)));
+            FluxkeeperClient closing = ensemble.client();
+            RUN.work(
+                            closing,
+                            WORKER.concurrency(1).grace(ofSeconds(5)),
+                            task -> DistributedLock.of("/lock")
+                                    .using(closing, fence -> job(task.input(), ofMillis(1_500))))
+                    .onErrorComplete()
+                    .subscribe();
+            ensemble.runUntil(() -> started.size() == 1);
+
+            ensemble.await(closing.close());
+
+            assertThat(ensemble.await(RUN.progress(client).next()).done()).isOne();
+            assertThat(started).containsExactly(0);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void aDrainingConsumerFinishesWithinItsGraceAndGivesTheRestBack(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(fill(client, 3));
+            Worker leaving = WORKER.concurrency(2).grace(ofSeconds(5)).drainWhen(Mono.delay(ofSeconds(1)));
+
+            assertThat(ensemble.await(QUEUE.process(
+                                    client, leaving, taken -> job(taken.value(), ofSeconds(3 + 100L * taken.value())))
+                            .collectList()))
+                    .containsExactly(0);
+            assertThat(ensemble.await(QUEUE.process(client, WORKER.drainWhen(Mono.empty()), Mono::just)
+                            .count()))
+                    .isZero();
+            assertThat(ensemble.await(QUEUE.process(client, 1, taken -> Mono.just(taken.failures()))
+                            .take(2)
+                            .collectList()))
+                    .containsExactly(0, 0);
+        });
+    }
+}
