@@ -4,8 +4,11 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.OutcomeUnknownException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.Znode;
 import io.fluxkeeper.client.recipe.barrier.Barrier;
@@ -31,7 +34,10 @@ import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -50,7 +57,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Runs all recipes at once in three processes, whose work fails, hangs and is cancelled at random, while replies are
- * lost, sessions expire and leaders change. It then lets the work finish, makes new work hang to see that every worker
+ * lost, sessions expire and leaders change. Meanwhile, processes shut down, a job crashes them, one of them has older classes,
+ * and quotas and ACLs apply. It then lets the work finish, makes new work hang to see that every worker
  * is busy, and finally stops the recipes while their sessions live on.
  */
 public final class RecipeChaos {
@@ -58,6 +66,10 @@ public final class RecipeChaos {
     static final String NOTHING_LEFT = "nothing left behind";
     static final String NO_IDLE_WORKER = "no idle worker beside waiting work";
 
+    private static final String NOTHING_OPEN = "nothing open below a closed path";
+    private static final List<String> CLOSED = List.of("/queue", "/squares", "/parts");
+    private static final String CRASHING = "crashing element";
+    private static final String OVER_QUOTA = "element over its quota";
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final int SLOTS = 2;
     private static final int ALL_SLOTS = SLOTS * NAMES.size();
@@ -77,13 +89,25 @@ public final class RecipeChaos {
         private static final long serialVersionUID = 1L;
     }
 
+    /** @param factor always 1, unless a process with the older class has dropped it */
+    private record Input(int number, int factor) {}
+
+    private record OlderInput(int number) {}
+
     private final SimulatedEnsemble ensemble;
     private final OwnerChecks owners;
     private final FluxkeeperClient observer;
     private final Map<String, SimulatedProcess> processes = new TreeMap<>();
     private final SharedQueue<String> queue =
             SharedQueue.of("/queue", String.class).attempts(3).retryDelay(ofMillis(100));
-    private final Tasks<Integer, Integer> squares = run("/squares").attempts(2).timeLimit(ofSeconds(2));
+    private final Tasks<Input, Integer> squares = Tasks.of("/squares", Input.class, Integer.class)
+            .retryDelay(ofMillis(100))
+            .attempts(2)
+            .timeLimit(ofSeconds(2));
+
+    /** The processes that have crashed or shut down, and wait for their restart. */
+    private final Set<String> down = new TreeSet<>();
+
     private final Counter counter = Counter.of("/counter");
     private final Setting<Integer> level = Setting.of("/level", Integer.class);
     private final Set<String> acknowledgedPuts = new TreeSet<>();
@@ -97,7 +121,14 @@ public final class RecipeChaos {
     private RecipeChaos(SimulatedEnsemble ensemble) {
         this.ensemble = ensemble;
         this.owners = new OwnerChecks(ensemble);
-        this.observer = ensemble.client();
+        this.observer = ensemble.await(authenticated(FluxkeeperClient.builder()
+                        .addresses(ensemble.addresses())
+                        .lasting())
+                .connect());
+    }
+
+    private static FluxkeeperClientBuilder authenticated(FluxkeeperClientBuilder options) {
+        return options.authenticate("digest", "team:secret");
     }
 
     /** Odd seeds use Zab, and even ones Multi-Paxos. */
@@ -116,16 +147,34 @@ public final class RecipeChaos {
     }
 
     private void play(int semanticsVersion) {
+        if (semanticsVersion >= SemanticsVersion.QUOTAS) {
+            restrict(semanticsVersion);
+        }
         ensemble.await(observer.at("/done")
                 .put(null)
-                .then(squares.submit(observer, IntStream.range(0, TASKS).boxed().toList())));
-        NAMES.forEach(name -> processes.put(name, ensemble.start(name, client -> new Program(name, client).all())));
+                .then(squares.submit(
+                        observer,
+                        IntStream.range(0, TASKS).mapToObj(n -> new Input(n, 1)).toList())));
+        ensemble.await(queue.put(observer, CRASHING)
+                .then(queue.put(observer, OVER_QUOTA))
+                .then(SharedQueue.of("/queue", OlderInput.class).put(observer, new OlderInput(0))));
+        acknowledgedPuts.addAll(List.of(CRASHING, OVER_QUOTA, "{number:0}"));
+        NAMES.forEach(name -> processes.put(
+                name,
+                ensemble.start(name, RecipeChaos::authenticated, client -> new Program(name, client).untilShutdown())));
+        once(() -> !down.isEmpty()).repeat().subscribe(due -> {
+            down.forEach(name -> processes.get(name).restart());
+            down.clear();
+        });
         ensemble.troubleFor(TROUBLE);
         phase = Phase.FINISH;
         ensemble.runFor(ofSeconds(8));
         checkNothingIsLost();
         phase = Phase.HANG;
         checkEveryWorkerIsBusy();
+        if (semanticsVersion >= SemanticsVersion.INHERITED_ACLS) {
+            checkNothingIsOpen();
+        }
         stopped = true;
         ensemble.runUntil(() -> processes.values().stream().allMatch(SimulatedProcess::isDone));
         // On an older ensemble, a killed client cannot delete its lock directories.
@@ -141,6 +190,40 @@ public final class RecipeChaos {
                         .map(Znode::path)
                         .collectList()));
         assertThat(owners.rejectedFences()).isPositive();
+    }
+
+    private void restrict(int semanticsVersion) {
+        ensemble.runFor(ofSeconds(2)); // a new ensemble serves shortly before it has its semantics version
+        List<Acl> closed = List.of(new Acl(Acl.ALL, new Identity("auth", "")));
+        for (String path : List.of("/queue", "/squares", "/parts", "/parts/grants")) {
+            ensemble.await(observer.at(path).create(0, spec -> spec.acl(closed)));
+        }
+        ensemble.await(Jobs.limit(observer, "/tenant", 1));
+        // These quotas replace some of the usual behaviour, so only some runs have them.
+        if (ensemble.seed() % 3 == 0) {
+            ensemble.await(Jobs.limit(observer, "/parts/grants", NAMES.size() + 1));
+            if (semanticsVersion >= SemanticsVersion.QUEUE_PROGRESS) {
+                ensemble.await(Jobs.limit(observer, "/queue/ready", ALL_SLOTS + 2)
+                        .then(Jobs.limit(observer, "/queue/consumers", 1)));
+                List.of("/queue/ready", "/queue/consumers")
+                        .forEach(path -> ensemble.await(observer.at(path).setAcl(closed)));
+            }
+        }
+    }
+
+    private void checkNothingIsOpen() {
+        FluxkeeperClient stranger = ensemble.client();
+        expect(
+                NOTHING_OPEN,
+                List.of(),
+                () -> ensemble.await(Flux.fromIterable(CLOSED)
+                        .concatMap(path -> observer.at(path).subtree())
+                        .map(znode -> znode.path().value())
+                        .filterWhen(path -> stranger.raw()
+                                .get(path)
+                                .onErrorComplete(RefusedException.class)
+                                .hasElement())
+                        .collectList()));
     }
 
     private void checkNothingIsLost() {
@@ -261,7 +344,32 @@ public final class RecipeChaos {
             this.worker = Worker.named(name).concurrency(SLOTS);
         }
 
-        Mono<Void> all() {
+        /** Some processes close their client while the recipes are running. */
+        Mono<Void> untilShutdown() {
+            AtomicBoolean closing = new AtomicBoolean();
+            pause(20_000)
+                    .filter(due -> phase == Phase.TROUBLE)
+                    .doOnNext(due -> closing.set(true))
+                    .delayUntil(due -> client.close())
+                    .subscribe(closed -> down.add(name));
+            return all().onErrorComplete(failure -> closing.get() && failure instanceof ClientClosedException);
+        }
+
+        private Mono<Void> square() {
+            return name.equals("a")
+                    ? Tasks.of("/squares", OlderInput.class, Integer.class)
+                            .work(
+                                    client,
+                                    worker,
+                                    task -> task(task, task.input().number()))
+                    : squares.work(
+                            client,
+                            worker,
+                            task -> task(
+                                    task, task.input().number() * task.input().factor()));
+        }
+
+        private Mono<Void> all() {
             boolean writer = name.equals("a");
             return Mono.when(
                             restlessly(() -> writer
@@ -287,8 +395,7 @@ public final class RecipeChaos {
                                                     part.fence(),
                                                     Mono.never()))),
                             restlessly(() -> queue.process(client, SLOTS, this::element)),
-                            restlessly(() ->
-                                    squares.work(client, worker, this::task).then(Mono.never())),
+                            restlessly(() -> square().then(Mono.never())),
                             run("/hanging")
                                     .work(
                                             client,
@@ -321,13 +428,20 @@ public final class RecipeChaos {
 
         private Mono<Long> element(Delivery<String> delivery) {
             String element = delivery.value().strip();
+            if (element.equals(CRASHING)) {
+                down.add(name);
+                return Mono.never();
+            }
+            if (element.equals(OVER_QUOTA)) {
+                delivery.onCommit(multi -> multi.create("/tenant/more", null, CreateMode.PERSISTENT));
+            }
             delivery.onCommit(multi -> multi.create("/done/", element, CreateMode.PERSISTENT_SEQUENTIAL));
             return hold(element, WHOLE, delivery.fence());
         }
 
-        private Mono<Integer> task(Task<Integer> task) {
+        private Mono<Integer> task(Task<?> task, int input) {
             task.onCommit(multi -> multi.create("/done/", "task " + task.number(), CreateMode.PERSISTENT_SEQUENTIAL));
-            return hold("task " + task.number(), WHOLE, task.fence()).thenReturn(task.input() * task.input());
+            return hold("task " + task.number(), WHOLE, task.fence()).thenReturn(input * input);
         }
 
         private Mono<?> meet() {
@@ -349,7 +463,9 @@ public final class RecipeChaos {
                                     element + " ".repeat(puts % 3 * 400),
                                     puts % 2,
                                     ofMillis(puts % 4 == 0 ? 700 : 0))
-                            .doOnSuccess(put -> acknowledgedPuts.add(element))),
+                            .doOnSuccess(put -> acknowledgedPuts.add(element))
+                            .onErrorComplete(failure -> failure instanceof RefusedException refused
+                                    && refused.code() == ErrorCode.QUOTA_EXCEEDED)),
                     unlessLost(counter.add(client, 1).doOnNext(counted::add)),
                     unlessLost(level.update(client, 0, before -> before + 1).doOnNext(levels::add)));
         }

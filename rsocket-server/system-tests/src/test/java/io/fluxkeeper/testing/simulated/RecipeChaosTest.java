@@ -10,11 +10,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RecipeChaosTest {
     @ParameterizedTest
-    @ValueSource(ints = {SemanticsVersion.RECIPES, SemanticsVersion.RECIPES - 1, SemanticsVersion.FOUNDING})
+    @ValueSource(
+            ints = {
+                SemanticsVersion.QUEUE_PROGRESS,
+                SemanticsVersion.RECIPES,
+                SemanticsVersion.RECIPES - 1,
+                SemanticsVersion.FOUNDING
+            })
     @Timeout(3_600)
     void allRecipesKeepTheirGuarantees(int semanticsVersion) {
         int seeds = Integer.getInteger("simulated.seeds", 12);
         RecipeChaos.run(
-                semanticsVersion, semanticsVersion == SemanticsVersion.RECIPES ? seeds : Math.max(1, seeds / 4));
+                semanticsVersion, semanticsVersion == SemanticsVersion.QUEUE_PROGRESS ? seeds : Math.max(1, seeds / 4));
     }
 }
