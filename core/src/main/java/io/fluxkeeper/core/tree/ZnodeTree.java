@@ -49,6 +49,7 @@ public final class ZnodeTree {
     private final TreeSet<Expiry> expiries = new TreeSet<>();
 
     private final LockIndex locks = new LockIndex();
+    private final QueueIndex queues = new QueueIndex(this);
 
     /** The number of znodes with an ACL. While it is 0, permission checks can be skipped. */
     private int restricted;
@@ -212,6 +213,10 @@ public final class ZnodeTree {
         return locks;
     }
 
+    QueueIndex queues() {
+        return queues;
+    }
+
     public ZnodeDataSource values() {
         return values;
     }
@@ -311,6 +316,7 @@ public final class ZnodeTree {
             }
             trackOwner(path, before, after);
             locks.changed(path, before, after);
+            queues.changed(path, before, after);
             trackContainer(path, before, after);
             trackExpiry(path, before, after);
             quotas.changed(path, after);
@@ -540,6 +546,7 @@ public final class ZnodeTree {
         count(znodes.addUncached(path, znode, hash), 1);
         trackOwner(path, null, znode);
         locks.changed(path, null, znode);
+        queues.changed(path, null, znode);
         trackContainer(path, null, znode);
         trackExpiry(path, null, znode);
         quotas.changed(path, znode);

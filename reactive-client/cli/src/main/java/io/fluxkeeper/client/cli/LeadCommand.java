@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
         description = {
             "Runs a command while this process is the elected leader, and exits with that command's exit code.",
             "The command is stopped before another process can lead, and restarted",
-            "when this process is elected again.",
+            "when this process is elected again. When the command ends, its background",
+            "processes are stopped, unless it has just started them and succeeded.",
             ""
         })
 final class LeadCommand extends HoldingCommand {
@@ -22,5 +23,10 @@ final class LeadCommand extends HoldingCommand {
     @Override
     @Nullable Integer exitCodeIfLost() {
         return null;
+    }
+
+    @Override
+    boolean failsOver() {
+        return true;
     }
 }

@@ -4,6 +4,7 @@ import io.fluxkeeper.link.process.SystemText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,9 @@ public final class Job {
     /** How long processes may take to disappear after SIGKILL. */
     static final Duration KILL_WAIT_MAX = Duration.ofSeconds(5);
 
+    /** How long a wrapper is spared from SIGKILL after SIGTERM, so that it can pass that signal on. */
+    private static final Duration RELAY_TIME = Duration.ofSeconds(1);
+
     private static final int SCANS_MAX = 100;
 
     /** The caller's {@code LC_ALL}, if the launcher has replaced it for this JVM. */
@@ -36,6 +40,12 @@ public final class Job {
 
     /** The descendants that this process had before, such as a shell's process substitutions. */
     private final Set<ProcessHandle> foreign;
+
+    /** The parents, such as {@code sudo}, of processes that this user may not signal, and when each got SIGTERM. */
+    private final Map<ProcessHandle, Long> wrappers = new HashMap<>();
+
+    /** When a scan first saw each process, by {@link System#nanoTime}. */
+    private final Map<ProcessHandle, Long> seenAt = new HashMap<>();
 
     private Set<ProcessHandle> running;
 
@@ -118,16 +128,25 @@ public final class Job {
             }
         }
         running = found;
+        seenAt.keySet().retainAll(found);
+        found.forEach(process -> seenAt.putIfAbsent(process, System.nanoTime()));
         return reaped;
     }
 
-    private static boolean runs(ProcessHandle process) {
+    /** Whether one of the processes has no parent among them, and appeared after that {@link System#nanoTime}. */
+    boolean hasOrphanSince(List<ProcessHandle> processes, long nanos) {
+        return processes.stream()
+                .anyMatch(process -> seenAt.getOrDefault(process, nanos) - nanos >= 0
+                        && process.parent().filter(processes::contains).isEmpty());
+    }
+
+    static boolean runs(ProcessHandle process) {
         return process.isAlive() && !ProcFiles.isZombie(process);
     }
 
     /** Sends SIGTERM, and SIGKILL after the grace period. Waits for the job to end, even on an interrupted thread. */
     public void stop(Duration grace) {
-        scan().forEach(ProcessHandle::destroy);
+        terminate(scan());
         long start = System.nanoTime();
         boolean interrupted = false;
         for (List<ProcessHandle> left = scan();
@@ -135,7 +154,7 @@ public final class Job {
                         && System.nanoTime() - start < grace.plus(KILL_WAIT_MAX).toNanos();
                 left = scan()) {
             if (System.nanoTime() - start >= grace.toNanos()) {
-                left.forEach(ProcessHandle::destroyForcibly);
+                kill(left);
             }
             interrupted |= Thread.interrupted();
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -145,9 +164,28 @@ public final class Job {
         }
     }
 
+    /** Sends SIGTERM. */
+    void terminate(List<ProcessHandle> processes) {
+        for (ProcessHandle process : processes) {
+            if (!process.destroy()) {
+                process.parent().ifPresent(wrapper -> wrappers.putIfAbsent(wrapper, System.nanoTime()));
+            }
+        }
+    }
+
+    /** Sends SIGKILL. Callers repeat this, because a wrapper is spared at first. */
+    void kill(List<ProcessHandle> processes) {
+        for (ProcessHandle process : processes) {
+            Long relaysSince = wrappers.get(process);
+            if (relaysSince == null || System.nanoTime() - relaysSince >= RELAY_TIME.toNanos()) {
+                process.destroyForcibly();
+            }
+        }
+    }
+
     /** Sends a signal by name. Java itself can send only SIGTERM, which is also the fallback on systems without a shell. */
     static void signal(String name, List<ProcessHandle> processes) {
-        if (!name.equals("TERM") && !processes.isEmpty()) {
+        if (!processes.isEmpty()) {
             String ids = processes.stream().map(process -> " " + process.pid()).collect(Collectors.joining());
             try {
                 Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -s " + name + ids)
