@@ -55,6 +55,7 @@ public final class Claim {
 
     private final ClaimSource source;
     private final RecipeItem.Claimed element;
+    private final ZnodePath path;
     private final Terms terms;
     private final WorkScope scope;
     private final Fence fence;
@@ -70,6 +71,7 @@ public final class Claim {
     Claim(ClaimSource source, RecipeItem.Claimed element, Terms terms) {
         this.source = source;
         this.element = element;
+        this.path = source.spec.queue().ready().child(element.element());
         this.terms = terms;
         String description = "the element " + path();
         this.scope = new WorkScope(description, source.lease);
@@ -82,7 +84,7 @@ public final class Claim {
     }
 
     public ZnodePath path() {
-        return source.spec.queue().ready().child(name());
+        return path;
     }
 
     public int failures() {

@@ -112,6 +112,11 @@ final class CrashGuard {
         return claim.starts() > RetryRules.STARTS_MAX ? Mono.just(claim.starts() - 1) : Mono.empty();
     }
 
+    /** The fast path of {@link #admit(Claim)}: returns true if the work may start now. */
+    synchronized boolean tryAdmit(Claim claim) {
+        return claim.starts() <= 1 && turns.isEmpty() && started.add(claim);
+    }
+
     private synchronized Mono<Void> awaitSuspects(Claim claim) {
         if (turns.isEmpty()) {
             started.add(claim);

@@ -183,6 +183,9 @@ public final class QueueConsumer {
             Claim claim,
             Function<byte @Nullable [], ? extends Publisher<? extends R>> work,
             Consumer<Throwable> failed) {
+        if (crashes.tryAdmit(claim)) {
+            return execute(claim, work, failed);
+        }
         return crashes.admit(claim)
                 .flatMap(starts -> claim.setAside(
                                 failures.reportCrashes(claim.path(), spec.untilEmpty() ? "task" : "element", starts))

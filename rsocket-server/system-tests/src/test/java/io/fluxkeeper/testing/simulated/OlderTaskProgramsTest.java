@@ -116,7 +116,7 @@ class OlderTaskProgramsTest {
                             WORKER.drainWhen(Mono.delay(ofSeconds(30))),
                             task -> task.input() == 0
                                     ? Mono.never()
-                                    : Mono.delay(ofMillis(1)).map(late -> {
+                                    : own.at("/run").get().map(read -> {
                                         if (!repaired.get()) {
                                             throw new NoClassDefFoundError("Invoice");
                                         }
