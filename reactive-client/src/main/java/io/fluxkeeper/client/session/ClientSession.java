@@ -92,6 +92,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final AtomicInteger peerPins = new AtomicInteger();
 
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
+    private final CloseSteps drainSteps = new CloseSteps();
     private final CloseSteps closeSteps = new CloseSteps();
     private final SessionStates states;
     private final StaleReads staleReads;
@@ -365,8 +366,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** Closes the session after all earlier writes, and completes when it is closed. Thread-safe. */
     public Mono<Void> close() {
         return Mono.defer(() -> {
-            closeSteps.run(
-                    options.session() ? timeout() : options.sessionTimeout(), () -> loop.execute(this::beginClose));
+            Duration waitMax = options.session() ? timeout() : options.sessionTimeout();
+            drainSteps.run(waitMax, () -> closeSteps.run(waitMax, () -> loop.execute(this::beginClose)));
             return closed.asMono();
         });
     }
@@ -376,6 +377,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
      */
     public Disposable beforeClose(Mono<Void> step) {
         return closeSteps.add(step);
+    }
+
+    @Override
+    public Disposable drainBeforeClose(Mono<Void> step) {
+        return drainSteps.add(step);
     }
 
     /** The state that recipes keep for this client. Thread-safe. */

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -19,6 +20,9 @@ public interface RecipeChannel {
         @Nullable SessionId liveSession();
 
         RecipeChannel newChannel(SessionId session, Listener listener);
+
+        /** Registers a step that closing the client awaits before it cancels any work. Disposing of the result unregisters it. */
+        Disposable drainBeforeClose(Mono<Void> step);
     }
 
     /** Called on the client's event loop. */
