@@ -51,7 +51,13 @@ final class QueueReader {
 
     /** The names of the children that belong to the queue. */
     static Set<String> parts(QueueLayout queue) {
-        return Stream.of(queue.ready(), queue.delayed(), queue.claims(), queue.failed(), queue.consumers())
+        return Stream.of(
+                        queue.ready(),
+                        queue.delayed(),
+                        queue.claims(),
+                        queue.failed(),
+                        queue.consumers(),
+                        queue.starts())
                 .map(ZnodePath::name)
                 .collect(Collectors.toSet());
     }

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.znode.Acl;
@@ -26,6 +27,7 @@ final class RecursiveSetAcl {
     private final ZnodePath top;
     private final @Nullable List<Acl> acl;
     private final AtomicLong changed = new AtomicLong();
+    private volatile Zxid began = Zxid.ZERO;
 
     RecursiveSetAcl(FluxkeeperClient client, ZnodePath top, @Nullable List<Acl> acl) {
         this.client = client;
@@ -40,7 +42,7 @@ final class RecursiveSetAcl {
 
     /** Sets the ACLs, and emits a message for each znode that could not be changed or listed. */
     Flux<String> run() {
-        return walk(top);
+        return client.raw().sync().doOnNext(synced -> began = synced.zxid()).thenMany(walk(top));
     }
 
     private Flux<String> walk(ZnodePath parent) {
@@ -68,11 +70,30 @@ final class RecursiveSetAcl {
         return stat != null && stat.numChildren() == 0;
     }
 
-    private Mono<String> set(ZnodePath path) {
+    private Flux<String> set(ZnodePath path) {
         return Mono.defer(() -> client.raw().setAcl(path.value(), acl))
                 .doOnNext(done -> changed.incrementAndGet())
-                .then(Mono.<String>empty())
+                .flatMapMany(done ->
+                        done.stat().numChildren() > 0 && done.stat().pzxid().isAfter(began)
+                                ? catchUp(path, done.zxid())
+                                : Flux.empty())
                 .onErrorResume(RefusedException.class, refused -> problem(path, refused, path + " was not changed"));
+    }
+
+    /** Visits the children that were created during the walk, too early to inherit the new ACL, such as a busy queue's elements. */
+    private Flux<String> catchUp(ZnodePath parent, Zxid closed) {
+        return client.raw()
+                .list(ChildrenSpec.of(parent.value()), false)
+                .filter(child -> child.stat() != null
+                        && child.stat().aversion() == 0
+                        && child.stat().czxid().isAfter(began)
+                        && closed.isAfter(child.stat().czxid()))
+                .buffer(BATCH)
+                .concatMap(children -> visit(parent, children), 0)
+                .onErrorResume(
+                        RefusedException.class,
+                        refused ->
+                                problem(parent, refused, "new children of " + parent + " may not have been changed"));
     }
 
     /** Only a denial concerns a single znode. Any other failure, such as an invalid ACL, would repeat and so ends the walk. */
