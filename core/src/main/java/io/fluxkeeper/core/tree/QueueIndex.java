@@ -2,6 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.QueueLayout;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -30,9 +31,18 @@ final class QueueIndex {
     private final Map<String, Cursor> cursors = new HashMap<>();
 
     private long bytes;
+    private QueueLayout lastLayout = QueueLayout.of(ZnodePath.ROOT);
 
     QueueIndex(ZnodeTree tree) {
         this.tree = tree;
+    }
+
+    /** Reuses the last layout, so that a busy queue's paths are not built, validated and hashed for each operation. */
+    QueueLayout layoutOf(ZnodePath queue) {
+        if (!lastLayout.path().equals(queue)) {
+            lastLayout = QueueLayout.of(queue);
+        }
+        return lastLayout;
     }
 
     /** Called while a transaction is half installed, so it must not read the tree. */
@@ -93,7 +103,9 @@ final class QueueIndex {
             if (name.compareTo(scanned) > 0) {
                 return;
             }
-            if (known.remove(name) != null || unchecked.remove(name)) {
+            // Most changes concern running jobs, which sort before the known elements.
+            boolean mayBeKnown = !known.isEmpty() && name.compareTo(known.firstKey()) >= 0;
+            if (mayBeKnown && known.remove(name) != null || unchecked.remove(name)) {
                 bytes -= bytesOf(name);
             }
             if (mayBeUnclaimed) {

@@ -42,7 +42,7 @@ final class QueuePlan {
     }
 
     OperationResult enqueue(RecipeOperation.Enqueue put) {
-        QueueLayout queue = QueueLayout.of(put.path());
+        QueueLayout queue = steps.tree().queues().layoutOf(put.path());
         queue.required().forEach(steps::ensure);
         long failed = count(queue.failed());
         if (count(queue.ready()) + count(queue.delayed()) + failed >= put.capacity()) {
@@ -89,7 +89,7 @@ final class QueuePlan {
     }
 
     OperationResult join(RecipeOperation.Join join) {
-        QueueLayout queue = QueueLayout.of(join.path());
+        QueueLayout queue = steps.tree().queues().layoutOf(join.path());
         queue.required().forEach(join.mustExist() ? steps::existing : steps::ensure);
         requireConsumerPermissions(queue);
         if (steps.get(queue.consumers()) == null) {
@@ -195,7 +195,7 @@ final class QueuePlan {
     }
 
     OperationResult finish(RecipeOperation.Finish finish) {
-        QueueLayout queue = QueueLayout.of(finish.path());
+        QueueLayout queue = steps.tree().queues().layoutOf(finish.path());
         ZnodePath claimPath = queue.claims().child(finish.element());
         Znode claim = steps.owned(claimPath, finish.token());
         if (claim == null) {
@@ -252,7 +252,7 @@ final class QueuePlan {
     }
 
     OperationResult leave(RecipeOperation.Leave leave) {
-        QueueLayout queue = QueueLayout.of(leave.path());
+        QueueLayout queue = steps.tree().queues().layoutOf(leave.path());
         Set<ClaimId> kept = new HashSet<>(leave.keep());
         for (ClaimId claim : new QueueScan(steps.tree(), queue).claimsOf(steps.session(), leave.token())) {
             if (!kept.contains(claim)) {

@@ -61,13 +61,13 @@ public final class RecipeGrowth {
     }
 
     private static List<Operation> ofEnqueue(RecipeOperation.Enqueue put, ZnodeTree tree) {
-        QueueLayout queue = QueueLayout.of(put.path());
+        QueueLayout queue = tree.queues().layoutOf(put.path());
         return withDirectories(
                 tree, queue, create(queue.ready().child(ELEMENT), put.data(), CreateMode.PERSISTENT_SEQUENTIAL));
     }
 
     private static List<Operation> ofJoin(RecipeOperation.Join join, ZnodeTree tree) {
-        QueueLayout queue = QueueLayout.of(join.path());
+        QueueLayout queue = tree.queues().layoutOf(join.path());
         return withDirectories(
                 tree, queue, create(queue.consumers().child(ELEMENT), join.data(), CreateMode.EPHEMERAL_SEQUENTIAL));
     }
