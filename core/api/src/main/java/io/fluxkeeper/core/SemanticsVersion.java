@@ -129,6 +129,9 @@ public final class SemanticsVersion {
     /** The undo log keeps versions by their lifetime, and its default room follows the tree's size. */
     public static final int RESTORE_POINTS = 8;
 
+    /** Adds the operation with which a restored znode gets its versions back. */
+    public static final int RESTORED_VERSIONS = 8;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

@@ -47,7 +47,7 @@ public final class RecipeGrowth {
             case PUT -> List.of(((RecipeOperation.Put) operation).resolved(tree.get(path.value()) != null));
             case ADD ->
                 tree.get(path.value()) == null ? List.of(create(path, NUMBER, CreateMode.PERSISTENT)) : List.of();
-            case UNLOCK, HELD, LEAVE, SEQUENCE, PURGE -> List.of();
+            case UNLOCK, HELD, LEAVE, SEQUENCE, VERSIONS, PURGE -> List.of();
             case CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
                 throw new IllegalArgumentException("TreeGrowth estimates " + operation.name());
         };

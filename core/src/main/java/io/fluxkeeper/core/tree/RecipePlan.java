@@ -67,6 +67,7 @@ final class RecipePlan {
             case LEAVE -> queues.leave((RecipeOperation.Leave) operation);
             case ADD -> add((RecipeOperation.Add) operation);
             case SEQUENCE -> raise((RecipeOperation.Sequence) operation);
+            case VERSIONS -> raise((RecipeOperation.Versions) operation);
             case PURGE -> purge((RecipeOperation.Purge) operation);
             case PUT, CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
                 throw new IllegalArgumentException("TreePlan plans " + operation.name());
@@ -83,6 +84,19 @@ final class RecipePlan {
     private OperationResult raise(RecipeOperation.Sequence sequence) {
         Znode parent = steps.require(Acl.ADMIN, sequence.path());
         steps.plan().put(sequence.target(), parent.withCreatesAtLeast(sequence.next()));
+        return new OperationResult.Checked();
+    }
+
+    private OperationResult raise(RecipeOperation.Versions versions) {
+        ZnodePath path = versions.path();
+        ChangeType previous = steps.plan().lastChangeIfOf(path);
+        if (previous != ChangeType.CREATED && previous != ChangeType.DATA_CHANGED) {
+            throw steps.reject(
+                    ErrorCode.BAD_ARGUMENTS, path, "'versions' must directly follow a create or set of " + path);
+        }
+        boolean created = previous == ChangeType.CREATED;
+        Znode znode = created ? steps.existing(path) : steps.require(Acl.WRITE, path);
+        steps.plan().amendLastChange(znode.withVersionsAtLeast(versions.version(), created ? versions.aversion() : 0));
         return new OperationResult.Checked();
     }
 

@@ -436,6 +436,19 @@ public final class TreePlan {
         changed(ChangeType.DATA_CHANGED, path, znode.stat(), znode, null, parentAcl(path.value(), slot));
     }
 
+    /** The type of the latest change; null unless it is a change of this path. */
+    @Nullable ChangeType lastChangeIfOf(ZnodePath path) {
+        Change last = changes.isEmpty() ? null : changes.get(changes.size() - 1);
+        return last != null && last.path().equals(path) ? last.type() : null;
+    }
+
+    /** Gives the znode of the latest change another stat. */
+    void amendLastChange(Znode znode) {
+        Change last = changes.remove(changes.size() - 1);
+        put(last.path().value(), znode);
+        changed(last.type(), last.path(), znode.stat(), znode, last.data(), last.otherAcl());
+    }
+
     /** Counts a missing parent that this transaction creates, and returns whether it is within the limit. */
     boolean countParent() {
         return ++parentsAdded <= PARENTS_MAX;

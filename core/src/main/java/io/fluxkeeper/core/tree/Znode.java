@@ -237,6 +237,22 @@ public final class Znode {
         return creates < 0 || creates >= next ? this : withChildren(pzxid(), next, numChildren);
     }
 
+    Znode withVersionsAtLeast(int ofData, int ofAcl) {
+        return new Znode(
+                data,
+                acl,
+                czxid,
+                mzxid,
+                pzxid,
+                ctime,
+                mtime,
+                Math.max(version, ofData),
+                creates,
+                Math.max(aversion, ofAcl),
+                numChildren,
+                ephemeralOwner);
+    }
+
     private Znode withChildren(Zxid zxid, int newCreates, int newNumChildren) {
         return new Znode(
                 data,

@@ -117,7 +117,10 @@ final class RandomOperations {
             case 6 -> new RecipeOperation.Leave(parent.isRoot() ? path : parent.parent(), token, List.of());
             case 7 -> new RecipeOperation.Finish(path, NAMES.get(0), token, null, null, null, null);
             case 8 -> new RecipeOperation.Add(path, random.nextLong(-20, 20));
-            case 9 -> new RecipeOperation.Sequence(path, random.nextInt(4));
+            case 9 ->
+                token.counter() % 3 == 0
+                        ? new RecipeOperation.Versions(path, random.nextInt(4), 1)
+                        : new RecipeOperation.Sequence(path, random.nextInt(4));
             default -> new RecipeOperation.Put(path, data());
         };
     }

@@ -51,6 +51,11 @@ final class RecipeAccessRows {
         write("put", List.of(WRITE), s -> new RecipeOperation.Put(s.znode, null));
         write("put, with parents", List.of(CREATE), s -> new RecipeOperation.Put(missing(s), null));
         write("sequence", List.of(Acl.ADMIN), s -> new RecipeOperation.Sequence(s.znode, 100));
+        row(
+                "versions",
+                List.of(WRITE),
+                s -> isGranted(
+                        s.write(new RecipeOperation.Put(s.znode, null), new RecipeOperation.Versions(s.znode, 7, 0))));
         write("add", List.of(READ, WRITE), s -> new RecipeOperation.Add(s.znode, 1L));
         write("add, with parents", List.of(CREATE), s -> new RecipeOperation.Add(missing(s), 1L));
     }

@@ -114,8 +114,12 @@ final class RecipeMix {
     private List<Operation> onValues() {
         ZnodePath path = VALUES.child("v" + random.nextInt(3));
         boolean mayPurge = !simulation.model().access(List.of()).enforced();
+        int choice = random.nextInt(mayPurge ? 9 : 8);
+        if (choice == 4) {
+            return List.of(new RecipeOperation.Put(path, values.get()), new RecipeOperation.Versions(path, 7, 2));
+        }
         return List.of(
-                switch (random.nextInt(mayPurge ? 9 : 8)) {
+                switch (choice) {
                     case 0 -> new RecipeOperation.Add(COUNTER, random.nextLong(-5, 5));
                     case 1 -> new RecipeOperation.Sequence(VALUES, random.nextInt(100));
                     case 2 -> new Operation.Delete(path, Operation.ANY_VERSION);

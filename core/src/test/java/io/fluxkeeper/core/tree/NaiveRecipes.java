@@ -69,6 +69,8 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
         } else if (operation instanceof RecipeOperation.Sequence sequence) {
             NaiveTree.Row parent = require(Acl.ADMIN, path);
             parent.creates = Math.max(parent.creates, sequence.next());
+        } else if (operation instanceof RecipeOperation.Versions versions) {
+            raise(path, versions);
         } else if (operation instanceof RecipeOperation.Purge) {
             touch(ZnodePath.of("/zookeeper"));
         } else {
@@ -359,6 +361,21 @@ record NaiveRecipes(NaiveTree tree, Zxid zxid, long timeMillis, long session, in
         }
         tree.happened(ChangeType.CREATED, path.value(), row);
         return new OperationResult.Created(path, tree.stat(path.value()));
+    }
+
+    private void raise(ZnodePath path, RecipeOperation.Versions versions) {
+        NaiveTree.Event last = tree.events.isEmpty() ? null : tree.events.remove(tree.events.size() - 1);
+        check(
+                last != null
+                        && last.path().equals(path.value())
+                        && (last.type() == ChangeType.CREATED || last.type() == ChangeType.DATA_CHANGED),
+                ErrorCode.BAD_ARGUMENTS,
+                path);
+        boolean created = last.type() == ChangeType.CREATED;
+        NaiveTree.Row row = created ? row(path) : require(Acl.WRITE, path);
+        row.version = Math.max(row.version, versions.version());
+        row.aversion = Math.max(row.aversion, created ? versions.aversion() : 0);
+        tree.happened(last.type(), path.value(), row);
     }
 
     private void touch(ZnodePath path) {

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = RecipeOperation.Leave.class, name = "leave"),
     @JsonSubTypes.Type(value = RecipeOperation.Add.class, name = "add"),
     @JsonSubTypes.Type(value = RecipeOperation.Sequence.class, name = "sequence"),
+    @JsonSubTypes.Type(value = RecipeOperation.Versions.class, name = "versions"),
     @JsonSubTypes.Type(value = RecipeOperation.Put.class, name = "put"),
     @JsonSubTypes.Type(value = RecipeOperation.Purge.class, name = "purge")
 })

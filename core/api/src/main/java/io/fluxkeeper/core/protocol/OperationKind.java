@@ -6,6 +6,8 @@ import static io.fluxkeeper.core.SemanticsVersion.RECIPES;
 import static io.fluxkeeper.core.SemanticsVersion.SUBTREE_DELETION;
 import static io.fluxkeeper.core.SemanticsVersion.UNDO;
 
+import io.fluxkeeper.core.SemanticsVersion;
+
 /**
  * The table of all operations. It is internal, because {@link Operation.Handler} is released API and cannot make its
  * implementations handle a new kind. Code that depends on the kind uses a switch expression without a default, so a new
@@ -28,6 +30,7 @@ public enum OperationKind {
     ADD(RecipeOperation.Add.class, RECIPES, PathLimit.RECIPE),
     PUT(RecipeOperation.Put.class, RECIPES, PathLimit.RECIPE),
     SEQUENCE(RecipeOperation.Sequence.class, RECIPES, PathLimit.ZNODE),
+    VERSIONS(RecipeOperation.Versions.class, SemanticsVersion.RESTORED_VERSIONS, PathLimit.ZNODE),
     PURGE(RecipeOperation.Purge.class, UNDO, PathLimit.ZNODE);
 
     public enum PathLimit {
@@ -80,7 +83,7 @@ public enum OperationKind {
                     case DONE, RELEASE -> true;
                     case RETRY, FAIL -> false;
                 };
-            case CREATE, SET_DATA, SET_ACL, LOCK, ENQUEUE, JOIN, ADD, PUT, SEQUENCE, PURGE -> false;
+            case CREATE, SET_DATA, SET_ACL, LOCK, ENQUEUE, JOIN, ADD, PUT, SEQUENCE, VERSIONS, PURGE -> false;
         };
     }
 
@@ -89,7 +92,7 @@ public enum OperationKind {
         return switch (of(operation)) {
             case LEAVE -> 1 + ((RecipeOperation.Leave) operation).keep().size();
             case CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL -> 1;
-            case LOCK, UNLOCK, HELD, ENQUEUE, JOIN, FINISH, ADD, PUT, SEQUENCE, PURGE -> 1;
+            case LOCK, UNLOCK, HELD, ENQUEUE, JOIN, FINISH, ADD, PUT, SEQUENCE, VERSIONS, PURGE -> 1;
         };
     }
 }

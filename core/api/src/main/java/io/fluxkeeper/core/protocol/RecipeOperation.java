@@ -49,6 +49,7 @@ public sealed interface RecipeOperation extends Operation {
                 || this instanceof Add
                 || this instanceof Put
                 || this instanceof Purge
+                || this instanceof Versions
                 || this instanceof Sequence);
     }
 
@@ -378,6 +379,32 @@ public sealed interface RecipeOperation extends Operation {
         @Override
         public int permission() {
             return Acl.ADMIN;
+        }
+    }
+
+    /**
+     * Raises the versions of the znode that the previous operation has created or set, and never lowers them. Watches see one event, with
+     * the raised versions. Requires {@link io.fluxkeeper.core.SemanticsVersion#RESTORED_VERSIONS}.
+     *
+     * @param aversion applies only after a create; 0 if omitted
+     */
+    record Versions(ZnodePath path, Integer version, Integer aversion) implements RecipeOperation {
+        public Versions {
+            require(path, "path");
+            require(version, "version");
+            aversion = aversion == null ? 0 : aversion;
+            requireRange(version, 0, Integer.MAX_VALUE, "version");
+            requireRange(aversion, 0, Integer.MAX_VALUE, "aversion");
+        }
+
+        @Override
+        public Versions at(ZnodePath other) {
+            return new Versions(other, version, aversion);
+        }
+
+        @Override
+        public int permission() {
+            return Acl.WRITE;
         }
     }
 }

@@ -32,6 +32,7 @@ final class RecipeOperationCodec {
     private static final int PUT = 18;
     private static final int SEQUENCE = 19;
     private static final int PURGE = 20;
+    private static final int VERSIONS = 22;
 
     // A value is encoded as its index in these lists.
     private static final List<LockKind> KINDS = List.of(LockKind.EXCLUSIVE, LockKind.SHARED, LockKind.PERMIT);
@@ -57,6 +58,10 @@ final class RecipeOperationCodec {
             case ADD -> head(out, ADD, operation).writeLong(((Add) operation).amount());
             case PUT -> head(out, PUT, operation).writeBytes(((RecipeOperation.Put) operation).data());
             case SEQUENCE -> head(out, SEQUENCE, operation).writeInt(((RecipeOperation.Sequence) operation).next());
+            case VERSIONS ->
+                head(out, VERSIONS, operation)
+                        .writeInt(((RecipeOperation.Versions) operation).version())
+                        .writeInt(((RecipeOperation.Versions) operation).aversion());
             case PURGE -> head(out, PURGE, operation);
             case CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
                 throw new IllegalArgumentException("OperationCodec encodes " + operation.name());
@@ -126,6 +131,7 @@ final class RecipeOperationCodec {
             case LEAVE -> new Leave(readPath(in), token(in), claims(in));
             case PUT -> new RecipeOperation.Put(readPath(in), in.readNullableBytes());
             case SEQUENCE -> new RecipeOperation.Sequence(readPath(in), in.readInt());
+            case VERSIONS -> new RecipeOperation.Versions(readPath(in), in.readInt(), in.readInt());
             case PURGE -> new RecipeOperation.Purge(readPath(in));
             case ADD -> new Add(readPath(in), in.readLong());
             default -> throw new UnknownFormatException("operation kind " + kind + " is unknown");

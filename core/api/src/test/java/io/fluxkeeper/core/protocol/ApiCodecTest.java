@@ -154,6 +154,7 @@ class ApiCodecTest {
                                         PATH, "e", ZXID, RecipeOperation.Disposition.FAIL, 0L, 0L, "why"),
                                 new RecipeOperation.Leave(PATH, ZXID, List.of(new ClaimId("e", ZXID))),
                                 new RecipeOperation.Sequence(PATH, 7),
+                                new RecipeOperation.Versions(PATH, 7, 2),
                                 new RecipeOperation.Purge(PATH),
                                 new RecipeOperation.Add(PATH, Long.MIN_VALUE),
                                 new RecipeOperation.Put(PATH, DATA),
@@ -548,8 +549,8 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put, purge
-            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, put, purge
+            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, versions, put, purge
+            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl, lock, unlock, held, enqueue, join, finish, leave, add, sequence, versions, put, purge
             {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: required field 'path' is missing
             {"operations":[{"path":"/","op":"create"}]} | BAD_ARGUMENTS | operations[0]: cannot create the root znode /: it always exists
             {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; valid fields: path, version

@@ -245,6 +245,7 @@ class CompactCodecTest {
                 "10",
                 "0000000000000009 00000001 00000001 62 000000000000000a");
         assertOperation(new RecipeOperation.Sequence(A, 7), "13", "00000007");
+        assertOperation(new RecipeOperation.Versions(A, 7, 2), "16", "0000000700000002");
         assertOperation(new RecipeOperation.Purge(A), "14", "");
         assertOperation(new RecipeOperation.Add(A, -2L), "11", "fffffffffffffffe");
         assertOperation(new RecipeOperation.Put(A, new byte[] {7}), "12", "00000001 07");

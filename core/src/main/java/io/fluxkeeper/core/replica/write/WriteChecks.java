@@ -133,7 +133,7 @@ final class WriteChecks {
             case CREATE, SET_DATA, DELETE, DELETE_SUBTREE, CHECK, SET_ACL ->
                 SystemZnodeChecks.actionOf(operation, state, identities);
             case PURGE -> Action.PURGE;
-            case LOCK, UNLOCK, HELD, ENQUEUE, JOIN, FINISH, LEAVE, ADD, PUT, SEQUENCE -> null;
+            case LOCK, UNLOCK, HELD, ENQUEUE, JOIN, FINISH, LEAVE, ADD, PUT, SEQUENCE, VERSIONS -> null;
         };
     }
 
