@@ -5,8 +5,9 @@ import { change, get } from "./peer.js";
 import * as revert from "./revert.js";
 import { absolute, linkTo, openPast } from "./route.js";
 import { $, confirmDialog, createElement, escapeInvisible, reporting } from "./text.js";
+import * as timeline from "./timeline.js";
 import * as undo from "./undo.js";
-import { describePoint, time } from "./units.js";
+import { describePoint, duration, pointBefore, time } from "./units.js";
 
 let shown = { path: "/", at: null };
 let reach = null; // how far back the shown path reaches, or null if that is unknown
@@ -38,6 +39,7 @@ export async function show(path, at) {
   $("past-point").hidden = true;
   revert.clear();
   reach = null;
+  timeline.show(wanted.path, !wanted.at);
   try {
     const first = await get("past", { path: wanted.path });
     if (shown !== wanted) {
@@ -72,19 +74,28 @@ function showReach() {
   $("past-reach").replaceChildren(reach === null ? "" : createElement("span", [
     "The past of ", linkTo(shown.path), ` reaches back to ${time(reach.timeMillis)} (zxid ${reach.zxid}).`,
     reach.limitedBy === null ? "" : ` Older versions at or below ${reach.limitedBy} were dropped or purged.`,
+    ...reach.restorePoints.map(points => ` It has a restore point every ${duration(points.periodMillis)} from ${time(points.fromMillis)}.`),
     shown.at ? "" : " Choose a point to see what has changed since.",
   ]));
 }
 
 async function showPoint(wanted) {
   const { path } = wanted;
+  const [deletion, first] = /^(\d+:\d+)-\d+:\d+$/.exec(wanted.at) ?? [];
+  const point = deletion ? pointBefore(first) : wanted.at;
+  const action = deletion ? `the deletion ${deletion} in ${path}` : `${path} to ${describePoint(point)}`;
   // The peer turns a time after the last transaction into a zxid, so that all later requests see the same state.
-  const { at, items: [root] } = await get("past", { path, at: wanted.at, depth: 0 });
+  const { at, items: [root] } = await get("past", { path, at: point, depth: 0 }).catch(error => {
+    if (reach.limitedBy === null) {
+      throw error;
+    }
+    return { at: point, items: [{ path, status: "NOT_KEPT" }] }; // a partial revert may still be possible
+  });
   if (shown === wanted) {
-    $("past-title").textContent = escapeInvisible(`Revert ${path} to ${describePoint(wanted.at)}`);
+    $("past-title").textContent = escapeInvisible(`Revert ${action}`);
     $("past-point").hidden = false;
     pastznodes.show(path, at, root);
-    revert.show(path, at, describePoint(wanted.at));
+    revert.show(deletion ? { path, deletion } : { path, at }, action);
   }
 }
 

@@ -30,7 +30,7 @@ export class HttpError extends Error {
 }
 
 async function send(method, page, parameters, body, signal = AbortSignal.timeout(TIMEOUT_MILLIS)) {
-  const query = new URLSearchParams(parameters);
+  const query = new URLSearchParams(Object.entries(parameters ?? {}).flatMap(([name, value]) => [value].flat().map(each => [name, each])));
   let response;
   try {
     response = await fetch(`${page}?${query}`, { method, body, signal, headers: { Authorization: "Bearer " + token } });

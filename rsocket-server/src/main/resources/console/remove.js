@@ -11,13 +11,14 @@ export async function remove(znode) {
   let undoable = false;
   $("remove").disabled = true;
   try {
-    undoable = znode.type !== "ephemeral" && await get("past", { path: znode.path }).then(() => true, () => false);
+    const forecast = znode.type !== "ephemeral" && await get("past", { path: znode.path, forecast: 1 }).catch(() => false);
+    undoable = forecast && !forecast.obstacle;
     const below = await descendants(znode.path);
     const subtree = below === 0 ? "" : ` and the ${counted(below, "znode")} below it`;
     const label = below === 0 ? "Delete" : `Delete ${number(below + 1)} znodes`;
     const question = undoable
       ? `Delete ${znode.path}${subtree}? You can undo this${below === 0 ? "" : ", except for ephemeral znodes"}.`
-      : `Permanently delete ${znode.path}${subtree}?`;
+      : `Permanently delete ${znode.path}${subtree}?${forecast ? ` It may be impossible to undo: ${forecast.obstacle}.` : ""}`;
     if (!await confirmDialog(question, label)) {
       return false;
     }
@@ -40,7 +41,7 @@ export async function remove(znode) {
 function offerUndo(path, batches) {
   const total = batches.reduce((sum, { deleted = 1 }) => sum + deleted, 0);
   const message = `Deleted ${batches.at(-1).more ? "a part of " : ""}${path} (${counted(total, "znode")}).`;
-  undo.offer(message, path, pointBefore(batches[0].zxid), batches.at(-1).zxid);
+  undo.offer(message, path, pointBefore(batches[0].zxid), batches.at(-1).zxid, `${batches[0].zxid}-${batches.at(-1).zxid}`);
 }
 
 async function descendants(path) {

@@ -5,7 +5,7 @@ import { openPast } from "./route.js";
 import { $, escapeInvisible, reporting } from "./text.js";
 
 /** Longer than the peer's limits on planning and applying a revert together. */
-const REVERT_TIMEOUT_MILLIS = 100_000;
+const REVERT_TIMEOUT_MILLIS = 640_000;
 
 let offered = null; // the path that the bar refers to, the point before the change, and the change's last zxid
 let queue = Promise.resolve();
@@ -25,9 +25,9 @@ export function inTurn(request) {
 export const preview = parameters => inTurn(() => get("revert", parameters));
 
 /** Applies a previewed revert, and offers to undo as much of it as was applied. */
-export async function apply({ path, at, code }, reopen, message) {
+export async function apply(parameters, { path, code }, message) {
   try {
-    const { before, zxid } = await inTurn(() => change("POST", "revert", { path, at, reopen, code }, undefined, REVERT_TIMEOUT_MILLIS));
+    const { before, zxid } = await inTurn(() => change("POST", "revert", { ...parameters, code }, undefined, REVERT_TIMEOUT_MILLIS));
     offer(message, path, before, zxid);
   } catch (error) {
     if (error.details?.before) {
@@ -41,10 +41,10 @@ export async function apply({ path, at, code }, reopen, message) {
 
 /**
  * Shows the bar. `before` is the point before the change, and `last` is the change's last zxid, or null if that is unknown.
- * Without a path, the bar has only the message.
+ * Without a path, the bar has only the message. `deletion` is the range of zxids if the change was a delete.
  */
-export function offer(message, path, before, last) {
-  offered = { path, before, last };
+export function offer(message, path, before, last, deletion) {
+  offered = { path, before, last, deletion };
   $("done-text").textContent = escapeInvisible(message);
   $("undo-error").textContent = "";
   $("done").hidden = false;
@@ -62,18 +62,19 @@ export function dismiss() {
  * since, or the plan has notes or fails, the user gets the preview instead.
  */
 async function undo() {
-  const { path, before, last } = offered;
+  const { path, before, last, deletion } = offered;
+  const target = deletion ? { deletion } : { at: before };
   $("undo-change").disabled = true;
   try {
     // The order matters: a change after the second preview makes the first one's code invalid.
-    const plan = await preview({ path, at: before }).catch(() => null);
+    const plan = await preview({ path, ...target }).catch(() => null);
     const since = plan && last && await preview({ path, at: last }).catch(() => null);
-    if (since?.transactions === 0 && plan.transactions > 0 && plan.noteCount === 0) {
-      await apply(plan, 0, `Undone: ${path} is as it was before.`);
+    if (since?.transactions === 0 && plan.transactions > 0 && plan.noteCount === 0 && (!deletion || plan.warnings.length === 0)) {
+      await apply({ path, ...target }, plan, `Undone: ${path} is as it was before.`);
       dispatchEvent(new Event("hashchange")); // reloads the view
     } else {
       $("undo-error").textContent = "This cannot be undone in one step. Check the preview in the Undo view.";
-      openPast(path, before);
+      openPast(path, deletion ?? before);
     }
   } finally {
     $("undo-change").disabled = false;

@@ -1,7 +1,9 @@
 package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PastPages;
+import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.support.TypedCodec;
@@ -12,10 +14,12 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -123,6 +127,25 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     /** Reads how far back the past of a subtree reaches. The path need not exist. */
     public Mono<PastReach> pastReach(String path) {
         return root.checked(() -> PastPages.of(session, root.resolve(path)).reach());
+    }
+
+    /** Lists the latest and the largest deletions and changes of a subtree, newest first. The path need not exist. */
+    public Mono<List<PastEvent>> timeline(String path) {
+        return root.checked(() -> PastPages.of(session, root.resolve(path)).timeline());
+    }
+
+    /**
+     * Plans to bring back the znodes that the transactions from {@code first} to {@code last} have deleted in a subtree, each as it last
+     * was. Existing znodes stay as they are. The {@link #timeline} has the zxids.
+     */
+    public Mono<Revert> previewUndelete(String path, Zxid first, Zxid last, RevertOptions options) {
+        return Revert.preview(
+                this,
+                root,
+                path,
+                options,
+                (absolute, memory) -> PlannedRevert.undelete(
+                        PastPages.of(session, root.resolve(path)), new Deletion(first, last, false), absolute, memory));
     }
 
     /** Returns the operations that manage the ensemble. */

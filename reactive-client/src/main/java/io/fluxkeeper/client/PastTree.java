@@ -1,20 +1,19 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.past.PastPages;
+import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.session.ClientSession;
-import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.revert.RevertException;
-import io.fluxkeeper.core.revert.RevertPlanner;
+import io.fluxkeeper.core.revert.RevertOptions;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * The tree as it was at one point in time; see {@link FluxkeeperClient#asOf(Instant)}. Ephemeral znodes and {@code /zookeeper} have
@@ -25,8 +24,8 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class PastTree {
     /**
-     * The limit on the changes that one {@link Revert} holds in memory. Each znode counts as about 1 KiB plus its data. In a JVM whose
-     * heap is smaller than three times this, the limit is a third of the heap.
+     * The limit on the values that one {@link Revert} holds in memory, or a sixth of the heap if that is less. It reads the other values
+     * as it writes them. The list of changed znodes may take half of the heap, at about 700 bytes each.
      */
     public static final long REVERT_BYTES_MAX = 512L << 20;
 
@@ -98,17 +97,13 @@ public final class PastTree {
      * @param reopen whether to restore every ACL exactly, even if that grants permissions that were taken away since
      */
     public Mono<Revert> previewRevert(String path, boolean reopen) {
-        return root.checked(() -> {
-            PastPages pages = pages(path);
-            return Mono.defer(() -> {
-                        RevertPlanner planner = new RevertPlanner(
-                                Math.min(REVERT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 3), reopen);
-                        return pages.addTo(planner, at, Schedulers.immediate())
-                                .map(last -> new Revert(client.withoutRoot(), root, last.at(), planner.plan()));
-                    })
-                    .onErrorMap(
-                            RevertException.class, impossible -> ErrorResponses.exceptionOf(impossible.refused(), 0));
-        });
+        return previewRevert(path, new RevertOptions(reopen, false, List.of()));
+    }
+
+    /** Like {@link #previewRevert(String)}. Check {@link Revert#leftOut} if the options leave anything out. */
+    public Mono<Revert> previewRevert(String path, RevertOptions options) {
+        return Revert.preview(
+                client, root, path, options, (absolute, memory) -> PlannedRevert.to(pages(path), at, absolute, memory));
     }
 
     private PastPages pages(String path) {
@@ -134,7 +129,16 @@ public final class PastTree {
         for (PastEntry entry : page.entries()) {
             ServerReply.Refused failure = entry.failure(page.zxid());
             if (failure != null) {
-                throw new RefusedException(failure);
+                Long whole = entry.status() == PastEntry.Status.NOT_KEPT ? page.restorePointMillis() : null;
+                throw new RefusedException(
+                        whole == null
+                                ? failure
+                                : ServerReply.Refused.at(
+                                        page.zxid(),
+                                        failure.code(),
+                                        entry.path().value(),
+                                        failure.message() + "; the nearest restore point is "
+                                                + Instant.ofEpochMilli(whole)));
             }
         }
         return page.entries();

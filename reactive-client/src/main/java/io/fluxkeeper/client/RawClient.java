@@ -1,7 +1,8 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.client.past.DeletionSearch;
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PastPages;
+import io.fluxkeeper.client.past.UndoForecast;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -9,9 +10,9 @@ import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ReadOperation;
@@ -192,26 +193,19 @@ public final class RawClient {
     }
 
     /**
-     * Searches the past for the point just before a subtree was last deleted, which may have taken many transactions. Empty if it finds no
-     * deletion. Deletes within a few seconds of each other count as one.
+     * Returns the point just before a subtree was last deleted, which may have taken many transactions. Empty if the {@link
+     * FluxkeeperClient#timeline} has no such deletion. Fails if the start of the deletion is not kept.
      *
-     * @param now the time from which to search backwards
+     * @param now not used
      */
     public Mono<PointInTime> beforeDeletion(String path, Instant now) {
-        return root.checked(() -> {
-            ZnodePath top = root.resolve(path);
-            return new HistoryReader(session, top)
-                    .list(null, 1, Freshness.linearizable())
-                    .flatMap(history -> {
-                        Zxid deleted = history.revisions().stream()
-                                .filter(revision -> revision.type() == EventType.DELETED)
-                                .map(ZnodeHistory.Revision::zxid)
-                                .findFirst()
-                                .orElse(null);
-                        return DeletionSearch.find(PastPages.of(session, top), deleted, now.toEpochMilli());
-                    })
-                    .map(DeletionSearch.Start::at);
-        });
+        return root.checked(() ->
+                Deletion.ofRoot(PastPages.of(session, root.resolve(path)), null).map(PastEvent::before));
+    }
+
+    /** Emits why a delete of this subtree may be permanent; empty if it can be undone. Fails if its past cannot be read at all. */
+    public Mono<String> undoObstacle(String path) {
+        return root.checked(() -> UndoForecast.obstacle(PastPages.of(session, root.resolve(path))));
     }
 
     /**

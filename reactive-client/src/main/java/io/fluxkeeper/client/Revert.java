@@ -1,12 +1,21 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.past.RevertWriter;
+import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.RevertException;
+import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertStep;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.function.BiFunction;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -17,7 +26,7 @@ import reactor.core.publisher.Mono;
 public final class Revert {
     private final FluxkeeperClient absolute;
     private final RootPath root;
-    private final PointInTime at;
+    private final PlannedRevert planned;
     private final RevertPlan plan;
 
     /**
@@ -28,16 +37,38 @@ public final class Revert {
      */
     public record Progress(int applied, Zxid before) {}
 
-    Revert(FluxkeeperClient absolute, RootPath root, PointInTime at, RevertPlan plan) {
+    private Revert(FluxkeeperClient absolute, RootPath root, PlannedRevert planned) {
         this.absolute = absolute;
         this.root = root;
-        this.at = at;
-        this.plan = plan;
+        this.planned = planned;
+        this.plan = planned.plan();
+    }
+
+    /** Runs a planner with absolute paths, and within this JVM's memory. */
+    static Mono<Revert> preview(
+            FluxkeeperClient client,
+            RootPath root,
+            String path,
+            RevertOptions options,
+            BiFunction<RevertOptions, PlannedRevert.Memory, Mono<PlannedRevert>> planner) {
+        return root.checked(() -> {
+            PlannedRevert.requireInside(ZnodePath.of(path), options.except());
+            List<ZnodePath> except = options.except().stream()
+                    .map(each -> root.resolve(each.value()))
+                    .toList();
+            long heap = Runtime.getRuntime().maxMemory();
+            return planner.apply(
+                            new RevertOptions(options.reopen(), options.partial(), except, options.progress()),
+                            new PlannedRevert.Memory(heap / 2, Math.min(PastTree.REVERT_BYTES_MAX, heap / 6)))
+                    .map(planned -> new Revert(client.withoutRoot(), root, planned))
+                    .onErrorMap(
+                            RevertException.class, impossible -> ErrorResponses.exceptionOf(impossible.refused(), 0));
+        });
     }
 
     /** The point that the subtree goes back to. */
     public PointInTime at() {
-        return at;
+        return planned.at();
     }
 
     /** What happens at each path that is different now, in path order. */
@@ -48,6 +79,21 @@ public final class Revert {
                         .map(step -> new RevertStep(
                                 root.relative(step.path()), step.action(), step.data(), step.acl(), step.note()))
                         .toList();
+    }
+
+    /** The paths at or below which something is not restored. Each has a step that says why. */
+    public List<ZnodePath> leftOut() {
+        return plan.leftOut().stream().map(path -> root.relative(path)).toList();
+    }
+
+    /** What the revert does that can harm running programs, such as dropping queued elements or lowering a counter. */
+    public List<String> warnings() {
+        return plan.warnings();
+    }
+
+    /** The few znodes to overwrite that were written last. If the {@link #code} keeps changing, leave them out. */
+    public List<ZnodePath> lastWritten() {
+        return plan.lastWritten().stream().map(path -> root.relative(path)).toList();
     }
 
     /** The number of transactions. The revert is atomic if this is 1, and has nothing to write if it is 0. */
@@ -68,18 +114,23 @@ public final class Revert {
     /**
      * Applies the transactions one after another, and emits after each. Fails with {@link BadVersionException} instead of overwriting
      * a change that was made after the preview. After a failure or a cancellation, the applied transactions stay, and a new preview for
-     * {@link #at} has the rest.
+     * {@link #at} has the rest. A {@link RevertOptions#partial} revert writes all the other znodes before it fails for changed ones.
      */
     public Flux<Progress> applyWithProgress() {
-        return root.relative(new RevertWriter(plan, this::submit)
-                .apply()
+        return root.relative(RevertWriter.apply(planned, new Ensemble(absolute.raw()))
                 .map(zxid -> new Progress(1, RevertWriter.before(zxid)))
                 .scan((earlier, next) -> new Progress(earlier.applied() + 1, earlier.before())));
     }
 
-    private Mono<? extends ServerReply> submit(RevertPlan.Transaction transaction) {
-        return transaction.conditions().isEmpty()
-                ? absolute.raw().multi(transaction.operations())
-                : absolute.raw().when(transaction.conditions(), transaction.operations(), List.of());
+    private record Ensemble(RawClient client) implements RevertWriter.Target {
+        @Override
+        public Mono<? extends ServerReply> write(List<Condition> conditions, List<Operation> operations) {
+            return conditions.isEmpty() ? client.multi(operations) : client.when(conditions, operations, List.of());
+        }
+
+        @Override
+        public Mono<Stat> stat(ZnodePath path) {
+            return client.exists(path.value());
+        }
     }
 }

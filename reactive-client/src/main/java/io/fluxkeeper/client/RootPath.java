@@ -80,7 +80,11 @@ record RootPath(ZnodePath top) {
             return (T) entry.with(relative(entry.path()), entry.then());
         } else if (answer instanceof PastReach reach) {
             ZnodePath limitedBy = reach.limitedBy();
-            return (T) new PastReach(reach.zxid(), reach.timeMillis(), limitedBy == null ? null : relative(limitedBy));
+            return (T) new PastReach(
+                    reach.zxid(),
+                    reach.timeMillis(),
+                    limitedBy == null ? null : relative(limitedBy),
+                    reach.restorePoints());
         } else if (answer instanceof TreeEvent.OfZnode event) {
             return (T) event(event);
         }

@@ -186,7 +186,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     @Override
     public final boolean hasDiskSpace() {
         Leadership leading = leadership();
-        return leading == null || leading.hasDiskSpace();
+        return leading == null ? !peer.isDiskLow() : leading.hasDiskSpace();
     }
 
     @Override

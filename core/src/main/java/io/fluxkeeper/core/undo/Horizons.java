@@ -4,6 +4,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +124,10 @@ final class Horizons extends SmallRow {
             }
         }
         return latest;
+    }
+
+    void forEach(BiConsumer<String, Moment> visitor) {
+        byLabel.forEach((label, horizon) -> visitor.accept(label, horizon.moment));
     }
 
     int labelCharacters() {

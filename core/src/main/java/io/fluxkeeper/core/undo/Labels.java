@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  */
 final class Labels {
     /** Takes the place of the digit in a label that covers all depths. */
-    private static final char ANY_DEPTH = '*';
+    static final char ANY_DEPTH = '*';
 
     /** Deeper paths share this depth's digit. */
     private static final int DEPTH_MAX = 8;
@@ -54,7 +54,7 @@ final class Labels {
         return tier == Tier.UNRANKED ? stored : ANY_DEPTH + stored.substring(1);
     }
 
-    private static String sortKey(String path) {
+    static String sortKey(String path) {
         return digitOf(path) + keyOf(path) + END;
     }
 
@@ -135,6 +135,13 @@ final class Labels {
             return (label.charAt(0) == ANY_DEPTH || digit >= first && digit <= last)
                     && subtree.stream().anyMatch(part -> overlap(part, label));
         };
+    }
+
+    /** Returns a test for the labels that can have an ancestor of a path. */
+    static Predicate<String> above(String path) {
+        String key = keyOf(path);
+        char depth = digitOf(path);
+        return label -> label.charAt(0) <= depth && key.startsWith(prefixOf(label));
     }
 
     static int commonLength(String first, String second) {

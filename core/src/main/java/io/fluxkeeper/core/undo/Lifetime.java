@@ -18,7 +18,7 @@ enum Lifetime {
 
     private static final List<Lifetime> LONGEST_FIRST = List.of(SIX_HOURS, QUARTER_HOUR, MINUTE);
 
-    private final long periodMillis;
+    final long periodMillis;
 
     /** For how long after an accident the restore point before it is kept, even beyond the default room. */
     private final long promisedMillis;

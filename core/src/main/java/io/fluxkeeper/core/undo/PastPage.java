@@ -13,17 +13,31 @@ import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Merges the current znodes with the records that a {@link PastScan} found, in path order, and applies the ACLs. */
-record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader, Cut cut, PastRange range) {
+record PastPage(
+        ZnodeTree tree,
+        ClientRequest.GetPast request,
+        PastReader reader,
+        Cut cut,
+        Cut created,
+        PastRange range,
+        Gaps gaps) {
     /** The most paths that one page visits, which bounds how long it occupies the replica. */
     private static final int VISITED_MAX = 4_096;
+
+    private static final int NUMBER_BYTES_MAX = 20;
+    private static final Pattern DECIMAL = Pattern.compile("-?[0-9]+");
 
     /**
      * Builds the reply.
@@ -36,15 +50,17 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
         List<PastEntry> entries = new ArrayList<>();
         String current = range.firstIn(tree);
         String next = null;
+        ZnodePath previous = range.deepestAboveStart();
         long bytes = 0;
         for (int visited = 0; current != null || !found.isEmpty(); visited++) {
             boolean exists =
                     current != null && (found.isEmpty() || Labels.keyOf(current).compareTo(found.firstKey()) <= 0);
             String path = current != null && exists ? current : Labels.pathOf(found.firstKey());
+            path = exists || gaps.isEmpty() ? path : firstUnvisited(path, previous);
             String key = Labels.keyOf(path);
             PathVersions versions = Objects.requireNonNullElseGet(found.remove(key), PathVersions::new);
             Znode now = exists ? tree.get(path) : null;
-            long valueBytes = valueBytesOf(versions.first == null ? now : versions.first);
+            long valueBytes = valueBytesOf(versions.first == null ? now : recorded(versions));
             if (visited > 0
                     && (visited == VISITED_MAX
                             || bytes + valueBytes > bytesMax
@@ -57,12 +73,13 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
                 return Objects.requireNonNull(PastEntry.unknown(request.path(), PastEntry.Status.DENIED)
                         .failure(applied));
             }
-            PastEntry entry = system ? null : entryOf(new ZnodePath(path), versions, now, denied, bytesMax);
+            previous = new ZnodePath(path);
+            PastEntry entry = system ? null : entryOf(previous, versions, now, denied, bytesMax);
             if (entry != null) {
                 entries.add(entry);
                 bytes += Math.max(ServerReply.Past.bytesOf(entry), valueBytes);
             }
-            boolean skips = system || denied;
+            boolean skips = system || denied || hidesDescendants(path, versions, now);
             if (skips) {
                 found.headMap(PastRange.endOf(path)).clear();
             }
@@ -70,6 +87,74 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
             current = exists ? range.nextIn(tree, path, skips) : current;
         }
         return page(entries, end == null ? null : next, applied, reach);
+    }
+
+    /** Returns the path, or its highest ancestor that has left no record. That ancestor's ACL is unknown. */
+    private String firstUnvisited(String path, @Nullable ZnodePath previous) {
+        if (previous == null) {
+            return request.path().value();
+        }
+        int end = path.indexOf('/', Math.max(1, Labels.commonLength(path, previous.value() + "/")));
+        return end < 0 ? path : path.substring(0, end);
+    }
+
+    /** Whether no ancestor of the page's start hides its descendants. The client may have made up that start. */
+    boolean mayContinueBelow(Map<Integer, PathVersions> byLength) {
+        ZnodePath deepest = range.deepestAboveStart();
+        if (deepest == null || gaps.isEmpty() || !request.path().contains(deepest)) {
+            return true;
+        }
+        String start = deepest.value() + "/";
+        for (int end = request.path().value().length(); end > 0; end = start.indexOf('/', end + 1)) {
+            String path = start.substring(0, end);
+            Znode now = tree.get(path);
+            if (hidesDescendants(path, byLength.getOrDefault(end, new PathVersions()), now)) {
+                return false;
+            }
+            if (now == null && !byLength.containsKey(end)) {
+                break;
+            }
+        }
+        return true;
+    }
+
+    private boolean hidesDescendants(String path, PathVersions versions, @Nullable Znode now) {
+        return !isCertain(path, versions, now) && !(reader.isUnrestricted() && now != null);
+    }
+
+    /** Whether the znode's existence and ACLs are known, although records of its path may be missing. */
+    private boolean isCertain(String path, PathVersions versions, @Nullable Znode now) {
+        long lost = gaps.lostUpTo(path);
+        if (lost == 0) {
+            return true;
+        }
+        boolean deleted = versions.last != null && !versions.last.isSameZnodeAs(now);
+        Znode latest = deleted ? versions.last : survivor(now);
+        if (latest == null || deleted && !versions.lastIsDelete && versions.lastZxid <= lost) {
+            return false;
+        }
+        // Undeleting needs only the last ACL, unless an earlier one has hidden children.
+        return latest.aversion() == 0
+                || request.deletedUpTo() != null && (reader.isUnrestricted() || latest.creates() == 0);
+    }
+
+    private @Nullable Znode survivor(@Nullable Znode now) {
+        return now == null || now.isEphemeral() || created.isBeforeCreationOf(now) ? null : now;
+    }
+
+    private @Nullable Znode recorded(PathVersions versions) {
+        return request.deletedUpTo() == null ? versions.first : versions.last;
+    }
+
+    private PastEntry notKept(ZnodePath path, @Nullable Znode now) {
+        return new PastEntry(
+                path,
+                PastEntry.Status.NOT_KEPT,
+                null,
+                now == null || !request.changed() ? null : describe(now, null, now.creates(), false),
+                false,
+                false,
+                null);
     }
 
     /** The size of a value that the reply would have to hold or load. A blob is loaded whole even if a part is requested. */
@@ -90,16 +175,22 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
     private @Nullable PastEntry entryOf(
             ZnodePath path, PathVersions versions, @Nullable Znode now, boolean denied, int bytesMax) {
         boolean lasting = now != null && !now.isEphemeral();
-        Znode survivor = now != null && lasting && !cut.isBeforeCreationOf(now) ? now : null;
-        Znode then = versions.first == null ? survivor : versions.first;
-        if (then == null && !(request.changed() && lasting)) {
+        Zxid deletedUpTo = request.deletedUpTo();
+        Znode survivor = deletedUpTo == null ? survivor(now) : null;
+        Znode then = versions.first == null ? survivor : recorded(versions);
+        boolean certain = isCertain(path.value(), versions, now);
+        boolean wanted = deletedUpTo == null
+                ? then != null || request.changed() && lasting
+                : then != null && (versions.lastZxid <= deletedUpTo.value() || then.creates() != 0)
+                        || denied && now != null && now.creates() != 0;
+        if (!wanted && (certain || now != null && now.creates() == 0)) {
             return null;
         }
         if (denied) {
             return PastEntry.unknown(path, PastEntry.Status.DENIED);
         }
-        if (then != null && cut.isBeforeDataOf(then)) {
-            return PastEntry.unknown(path, PastEntry.Status.NOT_KEPT);
+        if (!certain || then != null && deletedUpTo == null && cut.isBeforeDataOf(then)) {
+            return notKept(path, now);
         }
         boolean sameData = then != null && now != null && haveSameData(then, now);
         if (request.changed()
@@ -110,7 +201,7 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
             return null;
         }
         if (then != null && tree.values().isLost(then)) {
-            return PastEntry.unknown(path, PastEntry.Status.NOT_KEPT);
+            return notKept(path, now);
         }
         boolean admin = versions.admin && (now == null || reader.may(Acl.ADMIN, now));
         Znode latest = survivor == null ? versions.last : survivor;
@@ -121,7 +212,33 @@ record PastPage(ZnodeTree tree, ClientRequest.GetPast request, PastReader reader
                 now == null || !request.changed() ? null : describe(now, null, now.creates(), admin),
                 sameData && request.changed(),
                 admin,
-                survivor != null || latest == null ? null : shown(latest.acl(), admin));
+                survivor != null || latest == null ? null : shown(latest.acl(), admin),
+                then == null || !request.changed()
+                        ? null
+                        : new PastEntry.Since(
+                                versions.versionFor(then, now),
+                                Math.max(then.aversion(), versions.highestAversion),
+                                survivor == null ? new Zxid(versions.lastZxid) : null,
+                                now != null && hasIncreased(then, now)));
+    }
+
+    private static boolean hasIncreased(Znode then, Znode now) {
+        BigInteger old = numberIn(then);
+        BigInteger current = numberIn(now);
+        return old != null && current != null && old.compareTo(current) < 0;
+    }
+
+    /** Reads a decimal counter, or a binary one as Curator writes it. Returns null for other data. */
+    private static @Nullable BigInteger numberIn(Znode znode) {
+        byte[] data = znode.dataLength() > NUMBER_BYTES_MAX ? null : znode.data();
+        if (data == null) {
+            return null;
+        }
+        if ((data.length == Integer.BYTES || data.length == Long.BYTES) && data[0] == 0) {
+            return new BigInteger(data);
+        }
+        String text = new String(data, StandardCharsets.US_ASCII).strip();
+        return DECIMAL.matcher(text).matches() ? new BigInteger(text) : null;
     }
 
     /** Blobs are compared by their 64-bit checksums, so that the comparison reads no file. */

@@ -1,12 +1,8 @@
 package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
-import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +36,11 @@ final class PastRange {
         return (path.length() == 1 ? "" : Labels.keyOf(path)) + (char) (Labels.SLASH + 1);
     }
 
+    /** The deepest path for which {@link #isAboveStart} holds; null on the first page. */
+    @Nullable ZnodePath deepestAboveStart() {
+        return last != null && skipsBelowLast ? last.parent() : last;
+    }
+
     int depth() {
         return depth;
     }
@@ -52,7 +53,7 @@ final class PastRange {
         return Labels.depthOf(path) - topDepth;
     }
 
-    private static boolean isAtOrBelow(String path, String ancestor) {
+    static boolean isAtOrBelow(String path, String ancestor) {
         int length = ancestor.length();
         return length == 1 || path.startsWith(ancestor) && (path.length() == length || path.charAt(length) == '/');
     }
@@ -73,16 +74,8 @@ final class PastRange {
 
     /** Whether the client may currently read every znode for which {@link #isAboveStart} holds. */
     boolean mayContinue(ZnodeTree tree, PastReader reader) {
-        ZnodePath deepest = last != null && skipsBelowLast ? last.parent() : last;
-        List<List<Acl>> acls = new ArrayList<>();
-        if (deepest != null) {
-            Ancestry.forEachAcl(tree, deepest.value(), (acl, length) -> {
-                if (length >= top.value().length()) {
-                    acls.add(acl);
-                }
-            });
-        }
-        return acls.stream().allMatch(acl -> reader.allows(Acl.READ, acl));
+        ZnodePath deepest = deepestAboveStart();
+        return deepest == null || reader.mayReadAlong(tree, top.value(), deepest.value());
     }
 
     /** The first current znode of the page; null if there is none. */

@@ -3,12 +3,15 @@ package io.fluxkeeper.core.undo;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Instant;
@@ -16,6 +19,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -26,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * record only ever moves to a newer block, and because {@link #finish} reads the newest records, the tree and the horizons in one
  * step. The scan keeps the first paths that fit its memory, and leaves the others to the next page.
  */
-public final class PastScan {
+public final class PastScan implements UndoScan {
+    /** A page with more gaps names only the requested path. */
+    private static final int GAPS_MAX = 32;
+
     /** The limit on the heap for the records of one page. It always holds those of one path. */
     private static final long BYTES_MAX = 1 << 20;
 
@@ -49,8 +56,21 @@ public final class PastScan {
     /** The key of the first path that is left to the next page; null if all paths fit so far. */
     private @Nullable String end;
 
-    /** Whether the client has lost access to an ancestor of the path at which this page continues. */
-    private boolean deniedAbove;
+    /** The records of the ancestors of the page's first path, by the length of their paths. */
+    private final TreeMap<Integer, PathVersions> above = new TreeMap<>();
+
+    private final Gaps purged;
+
+    /** The requested znodes were created before this cut. */
+    private final Cut created;
+
+    /** Whether the ancestors of the requested path matter; see {@link #isClosedFromAbove}. */
+    private final boolean checksAncestors;
+
+    private final Predicate<String> scanned;
+
+    /** The latest known timestamp up to the cut, which places a zxid among the restore points. */
+    private long cutMillis;
 
     /**
      * @param now the last applied transaction
@@ -70,18 +90,45 @@ public final class PastScan {
         PointInTime point = at == null || millis != null && millis >= nowMillis ? PointInTime.of(now) : at;
         Horizons horizons = log.horizons;
         this.cut = new Cut(point, horizons == null ? new Moment(now.value() + 1, nowMillis) : horizons.steadyFrom());
+        Zxid deletedUpTo = request.deletedUpTo();
+        this.created = deletedUpTo == null ? cut : new Cut(PointInTime.of(deletedUpTo), cut.steadyFrom());
+        this.purged = Gaps.purged(log);
+        this.checksAncestors = needsAncestors();
+        this.scanned = checksAncestors ? labels.or(Labels.above(request.path().value())) : labels;
     }
 
-    /** Returns the next block for {@link #read}; null if it is time to {@link #finish}. */
+    private boolean needsAncestors() {
+        return !reader.isUnrestricted() && !hasSurvived(request.path().value());
+    }
+
+    private boolean hasSurvived(String path) {
+        Znode now = tree.get(path);
+        return now != null && !cut.isBeforeCreationOf(now);
+    }
+
+    /** Whether the cut lies before a horizon that the request cannot pass. */
+    private boolean isOutOfReach() {
+        Horizons horizons = log.horizons;
+        return !cut.isWithin(request.partial() && horizons != null ? horizons.all() : limit().moment());
+    }
+
+    private void noteTime(Moment transaction) {
+        if (!cut.isBefore(transaction) && transaction.zxid() >= cut.steadyFrom().zxid()) {
+            cutMillis = Math.max(cutMillis, transaction.timeMillis());
+        }
+    }
+
+    @Override
     public @Nullable UndoBlock nextBlock() {
-        if (request.at() == null || !cut.isWithin(limit().moment())) {
+        if (request.at() == null || isOutOfReach()) {
             return null;
         }
         Map<Tier, Boolean> relevant = new EnumMap<>(Tier.class);
         for (UndoBlock block : log.blocks.after(lastQueued)) {
+            noteTime(block.last);
             if (cut.isBefore(block.last)
                     && relevant.computeIfAbsent(block.tier, this::hasRecordsIn)
-                    && labels.test(block.label)
+                    && scanned.test(block.label)
                     && !range.startsAfter(Labels.prefixOf(block.label))) {
                 unread.add(block);
             }
@@ -97,30 +144,47 @@ public final class PastScan {
 
     private boolean hasRecordsIn(Tier tier) {
         TierPaths paths = log.retention.pathsOf(tier);
-        return paths == null || paths.hasAfter(cut, labels);
+        return paths == null || paths.hasAfter(cut, scanned);
     }
 
     private boolean isBeyondPage(String key) {
         return end != null && key.compareTo(end) >= 0;
     }
 
-    /** Reads the row of the block that {@link #nextBlock} returned. */
+    @Override
     public void read(byte[] row) {
         read(UndoBlock.recordsOf(row));
     }
 
     private void read(UndoRecords records) {
         while (records.next()) {
-            if (!cut.isBefore(records.replaced()) || !range.contains(records.path())) {
+            noteTime(records.replaced());
+            if (!cut.isBefore(records.replaced())) {
                 continue;
             }
-            String key = Labels.keyOf(records.path());
-            if (range.isAboveStart(records.path())) {
-                deniedAbove |= !reader.may(Acl.READ, records.znode());
-            } else if (range.isAfterStart(key) && !isBeyondPage(key)) {
-                add(key, records);
+            String path = records.path();
+            boolean inside = range.contains(path);
+            if (inside
+                    ? range.isAboveStart(path)
+                    : checksAncestors && PastRange.isAtOrBelow(request.path().value(), path)) {
+                addTo(above.computeIfAbsent(path.length(), length -> new PathVersions()), records);
+            } else if (inside) {
+                String key = Labels.keyOf(path);
+                if (range.isAfterStart(key)
+                        && !isBeyondPage(key)
+                        && records.replaced().zxid() > purged.lostUpTo(path)) {
+                    add(key, records);
+                }
             }
         }
+    }
+
+    private void addTo(PathVersions versions, UndoRecords record) {
+        Znode znode = record.znode();
+        noteTime(new Moment(znode.mzxid().value(), znode.mtime()));
+        boolean wanted = !created.isBeforeCreationOf(znode)
+                && (request.deletedUpTo() == null || !znode.isSameZnodeAs(tree.get(record.path())));
+        versions.add(znode, record, wanted, reader);
     }
 
     private void add(String key, UndoRecords record) {
@@ -131,7 +195,7 @@ public final class PastScan {
         } else {
             bytes -= key.length() + versions.bytes();
         }
-        versions.add(record.znode(), record.replaced().zxid(), cut, reader);
+        addTo(versions, record);
         bytes += key.length() + versions.bytes();
         while (bytes > BYTES_MAX && found.size() > 1) {
             Map.Entry<String, PathVersions> left = found.pollLastEntry();
@@ -148,13 +212,15 @@ public final class PastScan {
                 : horizons.of(labels);
     }
 
-    /** Whether the meaning of timestamps has changed since the scan began, so that it must start again. */
+    @Override
     public boolean isOutdated() {
         Horizons horizons = log.horizons;
-        return horizons != null && !horizons.steadyFrom().equals(cut.steadyFrom());
+        return horizons != null && !horizons.steadyFrom().equals(cut.steadyFrom())
+                || checksAncestors != needsAncestors()
+                || !purged.isSameAs(Gaps.purged(log));
     }
 
-    /** Returns the page or the error. Call in the same step as a {@link #nextBlock} that returned null. */
+    @Override
     public ServerReply finish(Zxid applied, int replyBytesMax) {
         ZnodePath top = request.path();
         if (UndoLog.isSystem(top.value())) {
@@ -166,33 +232,112 @@ public final class PastScan {
         }
         PastReach reach = reachOf(log.retention.raise(limit(), tier -> tier != Tier.FLEETING_VALUES, labels));
         if (request.at() == null) {
-            return new ServerReply.Past(applied, cut.point(), List.of(), null, reach, null);
+            return new ServerReply.Past(applied, cut.point(), List.of(), null, withRestorePoints(reach), null);
         }
         read(log.open.records());
-        if (!cut.isWithin(limit().moment())
-                || !isProvenWhole() && !cut.isWithin(limitOfZnodes().moment())) {
+        Gaps gaps =
+                cut.isWithin(limit().moment()) && isProvenWhole() ? new Gaps(Map.of()) : Gaps.after(cut, log, labels);
+        if (isOutOfReach() || !gaps.isEmpty() && !request.partial()) {
             return tooOld(applied, reach);
         }
-        if (deniedAbove || !range.mayContinue(tree, reader)) {
+        if (checksAncestors && isClosedFromAbove()) {
+            return Refused.at(
+                    applied,
+                    ErrorCode.NO_AUTH,
+                    top.value(),
+                    "permission denied: an ancestor of " + top + " has got an ACL since then that does not grant READ");
+        }
+        if (above.tailMap(top.value().length()).values().stream().anyMatch(versions -> !versions.readable)
+                || !range.mayContinue(tree, reader)) {
             return Refused.at(
                     applied,
                     ErrorCode.NO_AUTH,
                     top.value(),
                     "permission denied: an ACL in " + top + " has changed during the read");
         }
-        return new PastPage(tree, request, reader, cut, range).build(found, end, applied, reach, replyBytesMax);
+        PastPage builder = new PastPage(tree, request, reader, cut, created, range, gaps);
+        if (!builder.mayContinueBelow(above)) {
+            return tooOld(applied, reach);
+        }
+        ServerReply reply = builder.build(found, end, applied, reach, replyBytesMax);
+        return reply instanceof ServerReply.Past page ? withGaps(page, gaps) : reply;
+    }
+
+    /**
+     * A recursive ACL change misses the znodes that were deleted earlier, so their ancestors guard them, up to the nearest surviving one. A
+     * client that the deleted znode's ACL names is shut out only by an ancestor that it could once read.
+     */
+    private boolean isClosedFromAbove() {
+        String top = request.path().value();
+        PathVersions own = found.getOrDefault(Labels.keyOf(top), above.get(top.length()));
+        if (own == null || own.last == null) {
+            return false;
+        }
+        boolean open = AccessRules.isWorldReadable(own.last.acl());
+        Gaps gaps = Gaps.after(cut, log, scanned);
+        String path = Ancestry.firstMissing(tree, top);
+        while (path.length() > 1) {
+            path = ZnodeTree.parentOf(path);
+            if (wasClosed(path, open, gaps)) {
+                return true;
+            } else if (hasSurvived(path)) {
+                break;
+            }
+        }
+        return above.subMap(path.length(), top.length()).keySet().stream()
+                .anyMatch(length -> wasClosed(top.substring(0, length), open, gaps));
+    }
+
+    private boolean wasClosed(String ancestor, boolean open, Gaps gaps) {
+        PathVersions versions = above.getOrDefault(ancestor.length(), new PathVersions());
+        Znode now = tree.get(ancestor);
+        return (!versions.readable || now != null && !reader.may(Acl.READ, now))
+                && (open || versions.everReadable || gaps.lostUpTo(ancestor) > 0);
+    }
+
+    private ServerReply.Past withGaps(ServerReply.Past page, Gaps gaps) {
+        if (gaps.isEmpty() && page.entries().stream().noneMatch(entry -> entry.status() == PastEntry.Status.NOT_KEPT)) {
+            return page;
+        }
+        List<ZnodePath> paths = gaps.directories()
+                .map(directory -> Objects.requireNonNull(visible(directory)))
+                .distinct()
+                .limit(GAPS_MAX + 1)
+                .sorted()
+                .toList();
+        Instant whole = restorePoint();
+        return new ServerReply.Past(
+                page.zxid(),
+                page.at(),
+                page.entries(),
+                page.next(),
+                page.reach(),
+                page.missing(),
+                paths.isEmpty() ? null : paths.size() > GAPS_MAX ? List.of(request.path()) : paths,
+                whole == null ? null : whole.toEpochMilli(),
+                null,
+                null);
+    }
+
+    private PastReach withRestorePoints(PastReach reach) {
+        List<PastReach.RestorePoints> points = Lifetime.periodic().stream()
+                .map(period -> new PastReach.RestorePoints(period.periodMillis, firstPointOf(period)))
+                .filter(series -> series.fromMillis() < reach.timeMillis())
+                .toList();
+        return new PastReach(reach.zxid(), reach.timeMillis(), reach.limitedBy(), points.isEmpty() ? null : points);
+    }
+
+    /** The earliest restore point of this period at which the subtree is whole. */
+    private long firstPointOf(Lifetime period) {
+        Moment horizon = log.retention
+                .raise(limit(), tier -> tier.lifetime.compareTo(period) >= 0, labels)
+                .moment();
+        return period.pointUpTo(cut.earliestMillis(horizon) - 1) + period.periodMillis;
     }
 
     private PastReach reachOf(Horizons.Limit limit) {
         return new PastReach(
                 new Zxid(limit.moment().zxid()), cut.earliestMillis(limit.moment()), visible(limit.directory()));
-    }
-
-    /** The horizon of the deletes and ACL changes that matter at the cut. A missing value shows in its own entry. */
-    private Horizons.Limit limitOfZnodes() {
-        Lifetime needed = Lifetime.neededAt(cut.point());
-        return log.retention.raise(
-                limit(), tier -> !tier.holdsValues() && tier.lifetime.compareTo(needed) >= 0, labels);
     }
 
     /** Whether the read is of one znode that has existed ever since with its first ACL, so that no dropped record can be about it. */
@@ -206,13 +351,10 @@ public final class PastScan {
 
     /** The latest restore point before the requested time at which the subtree is whole; null if there is none. */
     private @Nullable Instant restorePoint() {
-        Long millis = cut.point().timeMillis();
+        long millis = Objects.requireNonNullElse(cut.point().timeMillis(), cutMillis) - 1;
         Instant latest = null;
         for (Lifetime period : Lifetime.periodic()) {
-            Moment horizon = log.retention
-                    .raise(limit(), tier -> tier.lifetime.compareTo(period) >= 0, labels)
-                    .moment();
-            if (millis != null && period.pointUpTo(millis) >= cut.earliestMillis(horizon)) {
+            if (period.pointUpTo(millis) >= firstPointOf(period)) {
                 latest = Instant.ofEpochMilli(period.pointUpTo(millis));
             }
         }

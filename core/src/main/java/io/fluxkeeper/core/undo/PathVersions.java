@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.undo;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.PackedAcl;
@@ -21,15 +22,35 @@ final class PathVersions {
     /** Whether the ACL of every record gives the client the ADMIN permission. */
     boolean admin = true;
 
-    private long firstZxid = Long.MAX_VALUE;
-    private long lastZxid;
+    long lastZxid;
 
-    void add(Znode znode, long replacedBy, Cut cut, PastReader reader) {
+    /** Whether the last record says that it is a delete. Those of semantics version 7 never do. */
+    boolean lastIsDelete;
+
+    int highestAversion = -1;
+
+    /** Whether the ACL of any record lets the client read. */
+    boolean everReadable;
+
+    private long firstZxid = Long.MAX_VALUE;
+    private int highestVersion = -1;
+    private Zxid highestMzxid = Zxid.ZERO;
+
+    /** @param wanted whether the record is of the znode that the client asks for, as opposed to another one at its path */
+    void add(Znode znode, UndoRecords record, boolean wanted, PastReader reader) {
         readable &= reader.may(Acl.READ, znode);
         admin &= reader.may(Acl.ADMIN, znode);
-        if (cut.isBeforeCreationOf(znode)) {
+        everReadable |= reader.may(Acl.READ, znode);
+        highestAversion = Math.max(highestAversion, znode.aversion());
+        if (znode.version() > highestVersion
+                || znode.version() == highestVersion && znode.mzxid().isAfter(highestMzxid)) {
+            highestVersion = znode.version();
+            highestMzxid = znode.mzxid();
+        }
+        if (!wanted) {
             return;
         }
+        long replacedBy = record.replaced().zxid();
         if (replacedBy < firstZxid) {
             first = znode;
             firstZxid = replacedBy;
@@ -37,7 +58,16 @@ final class PathVersions {
         if (replacedBy > lastZxid) {
             last = znode;
             lastZxid = replacedBy;
+            lastIsDelete = record.isDelete();
         }
+    }
+
+    /** A value keeps its version only if no other value has had that version or a higher one. */
+    int versionFor(Znode restored, @Nullable Znode now) {
+        boolean same = restored.mzxid().equals(highestMzxid)
+                || now != null && now.mzxid().equals(highestMzxid)
+                || highestVersion == Integer.MAX_VALUE;
+        return Math.max(restored.version(), same ? highestVersion : highestVersion + 1);
     }
 
     /** The approximate heap size. */

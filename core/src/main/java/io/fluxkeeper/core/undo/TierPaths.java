@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -103,6 +104,11 @@ final class TierPaths extends SmallRow {
             }
         }
         return latest;
+    }
+
+    /** Visits each label with its newest record that may have been dropped. */
+    void forEachDropped(BiConsumer<String, Moment> visitor) {
+        newest.forEach((label, last) -> visitor.accept(label, last.zxid() < dropped.zxid() ? last : dropped));
     }
 
     @Override

@@ -267,6 +267,14 @@ public final class UndoLog implements TreePlan.Replacements {
         return (retention.room.limit > 0 ? retention.room.limit : Room.BASE_BYTES) / SHRUNK_DIVISOR;
     }
 
+    /** The weight of the largest delete that a full log keeps; null if it keeps any. Semantics version 7 drops large subtrees first. */
+    public @Nullable Long undoableBytes() {
+        if (subtrees != null) {
+            return shrunkBytes();
+        }
+        return retention.room.limit == 0 ? null : retention.room.limit / 4 * 3;
+    }
+
     /** Drops most of the past, which releases its blobs. */
     public void shrink() {
         fitInto(shrunkBytes(), true);

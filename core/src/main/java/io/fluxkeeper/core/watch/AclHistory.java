@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,9 @@ final class AclHistory {
         final List<Use> uses = new ArrayList<>(2);
 
         ChangePosition completeFrom = ChangePosition.after(Zxid.ZERO);
+
+        /** The last transaction that gave an ACL to the path while it had none. */
+        Zxid openUntil = Zxid.ZERO;
 
         PathEntry(String path) {
             this.path = path;
@@ -91,6 +95,9 @@ final class AclHistory {
         }
         oldestFirst.remove(entry);
         oldestFirst.add(entry);
+        if (change.type() == ChangeType.ACL_CHANGED && change.otherAcl() == null) {
+            entry.openUntil = change.zxid();
+        }
         if (!entry.uses.removeIf(use -> use.acl.equals(acl))) {
             bytes += bytesOf(acl);
         }
@@ -131,6 +138,15 @@ final class AclHistory {
                 }
             }
         });
+    }
+
+    /** Whether a path has been open, or has had an ACL that passes the test, at some time after the change. */
+    boolean hasAllowedSince(Change change, String path, Predicate<List<Acl>> allows) {
+        PathEntry entry = byPath.get(path);
+        return entry != null
+                && (entry.openUntil.isAfter(change.zxid())
+                        || entry.uses.stream()
+                                .anyMatch(use -> use.last.compareTo(positionOf(change)) > 0 && allows.test(use.acl)));
     }
 
     private static ChangePosition positionOf(Change change) {

@@ -6,9 +6,11 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.HistoryEntry;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.ArrayDeque;
@@ -159,6 +161,7 @@ public final class HistoryScan {
             EventType type = visibility.event();
             Stat stat = type == EventType.DELETED ? null : change.stat();
             if (type != null
+                    && !(stat != null && aclFilter.isLimited() && isClosedFromAbove(change, stat))
                     && !add(
                             change.zxid(),
                             type,
@@ -168,6 +171,17 @@ public final class HistoryScan {
             }
         }
         return true;
+    }
+
+    /** A recursive ACL change misses the znodes that were deleted earlier, so their ancestors guard them, as in the undo log. */
+    private boolean isClosedFromAbove(Change change, Stat stat) {
+        return Ancestry.anyAboveDeleted(
+                tree,
+                change.path().value(),
+                stat.czxid(),
+                (path, ancestor) -> !aclFilter.allows(ancestor.acl())
+                        && (AccessRules.isWorldReadable(change.acl())
+                                || log.acls().hasAllowedSince(change, path, aclFilter::allows)));
     }
 
     private Deque<Match> matchesNewestFirst(BlockReader block) {

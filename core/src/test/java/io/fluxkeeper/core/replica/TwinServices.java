@@ -328,6 +328,8 @@ final class TwinServices {
         PointInTime at = PointInTime.of(Zxid.of(now.epoch(), 1 + random.nextLong(now.counter())));
         ask(new ClientRequest.GetPast(
                 ZnodePath.of(operations.path()), at, null, random.nextBoolean(), null, 0, null, ReadStamp.NONE));
+        ask(new ClientRequest.GetPast(
+                ZnodePath.ROOT, null, null, false, null, 0, null, ReadStamp.NONE, false, null, true));
     }
 
     private void writes() {

@@ -97,7 +97,7 @@ final class UndoHarness {
         return block.bytes() == null ? store.table(StateTable.UNDO).get(block.key()) : block.bytes();
     }
 
-    ServerReply finish(PastScan scan) {
+    ServerReply finish(UndoScan scan) {
         for (UndoBlock block; (block = scan.nextBlock()) != null; ) {
             scan.read(rowOf(block));
         }

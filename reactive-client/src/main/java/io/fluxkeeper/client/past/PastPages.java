@@ -4,28 +4,37 @@ import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.revert.RevertException;
-import io.fluxkeeper.core.revert.RevertPlanner;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 
-/** Reads the pages of {@code subtree.past} for an absolute path. */
-public record PastPages(Source source, ZnodePath path) {
+/** Reads the pages of {@code subtree.past} for an absolute path. The last two fields are those of {@link ClientRequest.GetPast}. */
+public record PastPages(
+        Source source,
+        ZnodePath path,
+        boolean partial,
+        @Nullable Zxid deletedUpTo) {
+    public PastPages(Source source, ZnodePath path) {
+        this(source, path, false, null);
+    }
+
     /** Sends a read to a peer, and signals a rejection as a {@link RefusedException}. */
     @FunctionalInterface
     public interface Source {
@@ -41,8 +50,45 @@ public record PastPages(Source source, ZnodePath path) {
     }
 
     public Mono<PastReach> reach() {
-        return one(new ClientRequest.GetPast(path, null, null, false, null, 0, 0, ReadStamp.NONE))
-                .map(ServerReply.Past::reach);
+        return overview().map(ServerReply.Past::reach);
+    }
+
+    /** Reads the reach and the limits. */
+    Mono<ServerReply.Past> overview() {
+        return one(new ClientRequest.GetPast(path, null, null, false, null, 0, 0, ReadStamp.NONE));
+    }
+
+    /** Reads the subtree's deletions and changes, newest first. */
+    public Mono<List<PastEvent>> timeline() {
+        return overview()
+                .flatMap(overview -> overview.limits() == null
+                        ? Mono.error(new BadRequestException(
+                                ErrorCode.UNIMPLEMENTED,
+                                "the connected peer runs an older release, which cannot list deletions; upgrade it, or revert to a point in time",
+                                null))
+                        : read(
+                                false,
+                                stamp -> new ClientRequest.GetPast(
+                                        path, null, null, false, null, 0, 0, stamp, false, null, true)))
+                .map(page -> Objects.requireNonNull(page.timeline()));
+    }
+
+    /** Reads a page of the changes since a point, whose values may be cut. */
+    Mono<ServerReply.Past> changes(PointInTime at, @Nullable String after, boolean data) {
+        return read(
+                        false,
+                        stamp -> new ClientRequest.GetPast(
+                                path, at, null, true, after, 0, data ? null : 0, stamp, partial, deletedUpTo, false))
+                .map(page -> after == null ? page : requirePoint(page, at));
+    }
+
+    /** Reads one znode, whose value may be cut. */
+    Mono<ServerReply.Past> znode(PointInTime at, ZnodePath znode, int offset) {
+        return read(
+                        false,
+                        stamp -> new ClientRequest.GetPast(
+                                znode, at, 0, false, null, offset, null, stamp, partial, deletedUpTo, false))
+                .map(page -> requirePoint(page, at));
     }
 
     /**
@@ -74,24 +120,6 @@ public record PastPages(Source source, ZnodePath path) {
                 : pages(at, depth, changed, 0);
     }
 
-    /**
-     * Adds all changes since a point to the planner, and emits the last page. Fails with a {@link RevertException} if the planner
-     * rejects a page.
-     *
-     * @param scheduler runs the planner
-     */
-    public Mono<ServerReply.Past> addTo(RevertPlanner planner, PointInTime at, Scheduler scheduler) {
-        return pages(at, null, true, null)
-                .concatMap(
-                        page -> Mono.fromRunnable(() -> planner.requireRoomFor(page))
-                                .subscribeOn(scheduler)
-                                .then(withWholeValues(page))
-                                .publishOn(scheduler)
-                                .doOnNext(planner::add),
-                        0)
-                .last();
-    }
-
     private Flux<ServerReply.Past> pages(
             PointInTime at, @Nullable Integer depth, boolean changed, @Nullable Integer length) {
         return one(new ClientRequest.GetPast(path, at, depth, changed, null, 0, length, ReadStamp.NONE))
@@ -107,11 +135,10 @@ public record PastPages(Source source, ZnodePath path) {
         return Flux.fromIterable(page.entries())
                 .concatMap(entry -> whole(page, entry), 0)
                 .collectList()
-                .map(entries -> new ServerReply.Past(
-                        page.zxid(), page.at(), entries, page.next(), page.reach(), page.missing()));
+                .map(page::withEntries);
     }
 
-    private Mono<PastEntry> whole(ServerReply.Past page, PastEntry entry) {
+    Mono<PastEntry> whole(ServerReply.Past page, PastEntry entry) {
         PastZnode then = entry.then();
         byte[] first = then == null ? null : then.data();
         if (then == null || first == null || first.length == then.stat().dataLength()) {
@@ -127,33 +154,31 @@ public record PastPages(Source source, ZnodePath path) {
     }
 
     private Mono<byte[]> part(ServerReply.Past page, ZnodePath znode, int offset) {
-        return readAfter(
-                        page, stamp -> new ClientRequest.GetPast(znode, page.at(), 0, false, null, offset, null, stamp))
-                .map(part -> {
-                    PastZnode then = part.entries().isEmpty()
-                            ? null
-                            : part.entries().get(0).then();
-                    byte[] data = then == null ? null : then.data();
-                    if (data == null || data.length == 0) {
-                        throw incomplete(part, "the value of " + znode + " was lost while it was being read");
-                    }
-                    return data;
-                });
+        return znode(page.at(), znode, offset).map(part -> {
+            PastZnode then =
+                    part.entries().isEmpty() ? null : part.entries().get(0).then();
+            byte[] data = then == null ? null : then.data();
+            if (data == null || data.length == 0) {
+                throw incomplete(part, "the value of " + znode + " was lost while it was being read");
+            }
+            return data;
+        });
     }
 
     /** Reads more of the state that an earlier page showed. */
     private Mono<ServerReply.Past> readAfter(
             ServerReply.Past earlier, Function<ReadStamp, ClientRequest.GetPast> request) {
-        return read(false, request).map(page -> {
-            if (!page.at().equals(earlier.at())) {
-                throw incomplete(
-                        page, "the leader's clock went back during the read; name the point in time by a zxid");
-            }
-            return page;
-        });
+        return read(false, request).map(page -> requirePoint(page, earlier.at()));
     }
 
-    private RefusedException incomplete(ServerReply.Past page, String message) {
+    private ServerReply.Past requirePoint(ServerReply.Past page, PointInTime at) {
+        if (!page.at().equals(at)) {
+            throw incomplete(page, "the leader's clock went back during the read; name the point in time by a zxid");
+        }
+        return page;
+    }
+
+    RefusedException incomplete(ServerReply.Past page, String message) {
         return new RefusedException(
                 ServerReply.Refused.at(page.zxid(), ErrorCode.PAST_INCOMPLETE, path.value(), message));
     }

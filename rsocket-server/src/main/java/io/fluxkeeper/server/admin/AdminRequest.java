@@ -48,7 +48,7 @@ public final class AdminRequest {
      */
     String forAudit() {
         StringJoiner kept = new StringJoiner("&", "?", "").setEmptyValue("");
-        for (String name : List.of("path", "recursive", "program", "at", "reopen")) {
+        for (String name : List.of("path", "recursive", "program", "at", "reopen", "deletion", "partial", "except")) {
             parameters.getOrDefault(name, List.of()).stream()
                     .findFirst()
                     .ifPresent(value -> kept.add(name + "=" + value));
@@ -91,6 +91,13 @@ public final class AdminRequest {
     ZnodePath znode(String name) {
         String text = text(name);
         return AdminEndpoint.AdminRequestException.validated(() -> new ZnodePath(text == null ? "/" : text));
+    }
+
+    /** Parses a parameter that may be repeated. */
+    List<ZnodePath> znodes(String name) {
+        return AdminEndpoint.AdminRequestException.validated(() -> parameters.getOrDefault(name, List.of()).stream()
+                .map(ZnodePath::new)
+                .toList());
     }
 
     /** Like {@link #znode}, for a request that must not apply to the whole tree by accident. */

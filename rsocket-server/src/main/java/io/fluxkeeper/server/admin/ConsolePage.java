@@ -41,6 +41,7 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
             "overview",
             "past",
             "pastznodes",
+            "timeline",
             "peer",
             "peers",
             "quotas",

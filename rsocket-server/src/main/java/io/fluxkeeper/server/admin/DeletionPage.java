@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.past.DeletionSearch;
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Set;
 import reactor.core.publisher.Mono;
 
-/** {@code /deletion?path=/a&zxid=4:17}: the point before the deletion of a subtree began; see {@link DeletionSearch}. */
+/** {@code /deletion?path=/a&zxid=4:17}: the point before the deletion of a subtree began. */
 public record DeletionPage(LocalPast past) implements AdminEndpoint {
-    private record Found(String path, String at, long znodes) {}
+    private record Found(String path, String at, long znodes, String deletion) {}
 
     @Override
     public Duration timeout() {
@@ -25,9 +25,12 @@ public record DeletionPage(LocalPast past) implements AdminEndpoint {
         if (Zxid.ZERO.equals(deleted)) {
             throw new AdminRequestException("zxid must be that of the transaction that deleted " + path);
         }
-        return past.exclusively(() ->
-                        LocalPast.bounded(DeletionSearch.find(past.pages(path), deleted, System.currentTimeMillis())))
-                .map(start -> AdminResponse.json(new Found(path.value(), PastJson.point(start.at()), start.znodes())))
+        return past.exclusively(() -> LocalPast.bounded(Deletion.ofRoot(past.pages(path), deleted)))
+                .map(start -> AdminResponse.json(new Found(
+                        path.value(),
+                        PastJson.point(start.before()),
+                        start.count(),
+                        Deletion.of(start).toString())))
                 .switchIfEmpty(Mono.error(() -> new AdminRequestException(
                         HttpResponseStatus.NOT_FOUND,
                         "found no deletion of " + path + " in its past; choose a point at which it existed")));

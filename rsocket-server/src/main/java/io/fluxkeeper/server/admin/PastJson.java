@@ -2,6 +2,7 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
@@ -9,6 +10,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,20 @@ final class PastJson {
         json.put("zxid", reach.zxid().toString());
         json.put("timeMillis", reach.timeMillis());
         json.put("limitedBy", limitedBy == null ? null : limitedBy.value());
+        json.put("restorePoints", Objects.requireNonNullElse(reach.restorePoints(), List.of()));
+        return json;
+    }
+
+    static Map<String, @Nullable Object> event(PastEvent event, String range) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("before", point(event.before()));
+        json.put("deletion", event.deletion() ? range : null);
+        json.put("timeMillis", event.timeMillis());
+        json.put("endMillis", event.endMillis());
+        json.put("count", event.count());
+        json.put("missing", event.missing());
+        json.put("root", event.root());
+        json.put("truncated", event.truncated());
         return json;
     }
 

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.past.Deletion;
+import io.fluxkeeper.client.past.UndoForecast;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PointInTime;
@@ -33,8 +35,23 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
-        query.allowOnly(Set.of("path", "at", "depth", "changed", "after", "limit", "offset"));
+        query.allowOnly(Set.of("path", "at", "depth", "changed", "after", "limit", "offset", "timeline", "forecast"));
         ZnodePath path = query.znode("path");
+        if (query.number("timeline", 0, 1, 0) == 1) {
+            query.allowOnly(Set.of("path", "timeline"));
+            return LocalPast.bounded(past.pages(path).timeline())
+                    .map(events -> AdminResponse.json(Map.of(
+                            "items",
+                            events.stream()
+                                    .map(event -> PastJson.event(
+                                            event, Deletion.of(event).toString()))
+                                    .toList())));
+        }
+        if (query.number("forecast", 0, 1, 0) == 1) {
+            query.allowOnly(Set.of("path", "forecast"));
+            return LocalPast.bounded(UndoForecast.obstacle(past.pages(path)).singleOptional())
+                    .map(obstacle -> AdminResponse.json(new Forecast(obstacle.orElse(null))));
+        }
         PointInTime at = query.text("at") == null ? null : query.pointInTime("at");
         int depth = (int) query.number("depth", 0, Integer.MAX_VALUE, -1);
         boolean changed = query.number("changed", 0, 1, 0) == 1;
@@ -90,6 +107,8 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
                 .map(reply ->
                         AdminResponse.json(new Purged(path.value(), reply.zxid().toString())));
     }
+
+    private record Forecast(@Nullable String obstacle) {}
 
     private record Purged(String path, String zxid) {}
 }

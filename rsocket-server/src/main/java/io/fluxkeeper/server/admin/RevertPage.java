@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.client.past.Deletion;
+import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.revert.RevertException;
+import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
-import io.fluxkeeper.core.revert.RevertPlanner;
 import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpMethod;
@@ -17,21 +17,20 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * {@code /revert?path=/a&at=4:17}: previews a revert. POST applies it. The peer keeps nothing between the two: POST plans again, and
  * writes only if the new plan has the {@code code} of the preview.
  */
 public record RevertPage(LocalPast past) implements AdminEndpoint {
-    /** The limit on a plan, as {@link RevertPlanner} counts it. About 16,000 small znodes fit. */
-    private static final long PLAN_BYTES_MAX = 16 << 20;
+    /** The limit on a plan's list of znodes, in which about 20,000 fit per 16 MiB. */
+    private static final long PLAN_BYTES_MAX =
+            Math.max(16 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    private static final PlannedRevert.Memory MEMORY = new PlannedRevert.Memory(PLAN_BYTES_MAX, 8 << 20);
 
     /** The limit on the steps that a preview lists, and separately on the steps with a note. */
     private static final int STEPS_MAX = 100;
-
-    /** @param read the last transaction that the plan has seen */
-    private record Planned(PointInTime at, Zxid read, RevertPlan plan) {}
 
     private record Step(
             String path,
@@ -48,7 +47,9 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
             Map<RevertStep.Action, Integer> counts,
             List<Step> steps,
             int noteCount,
-            List<Step> notes) {}
+            List<Step> notes,
+            int leftOutCount,
+            List<String> warnings) {}
 
     /** This exceeds the limits on planning and writing, whose errors say more than the port's. */
     @Override
@@ -58,9 +59,9 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
-        query.allowOnly(Set.of("path", "at", "reopen"));
+        query.allowOnly(Set.of("path", "at", "deletion", "reopen", "partial", "except"));
         ZnodePath path = query.requiredZnode("path");
-        Mono<Planned> planning = plan(path, query);
+        Mono<PlannedRevert> planning = plan(path, query);
         return past.exclusively(() -> planning.map(planned -> AdminResponse.json(preview(path, planned))));
     }
 
@@ -75,8 +76,8 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
             throw change.wrongMethod("GET and POST");
         }
         AdminRequest query = change.query();
-        query.allowOnly(Set.of("path", "at", "reopen", "code"));
-        Mono<Planned> planning = plan(query.requiredZnode("path"), query);
+        query.allowOnly(Set.of("path", "at", "deletion", "reopen", "partial", "except", "code"));
+        Mono<PlannedRevert> planning = plan(query.requiredZnode("path"), query);
         String code = query.text("code");
         if (code == null) {
             throw new AdminRequestException("the parameter code is required; GET /revert returns it with the preview");
@@ -85,35 +86,49 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
             if (!planned.plan().code().equals(code)) {
                 throw new AdminRequestException(
                         HttpResponseStatus.CONFLICT,
-                        "the subtree has changed since the preview, so nothing was reverted; preview the revert again");
+                        "the subtree has changed since the preview, so nothing was reverted; preview the revert again"
+                                + (planned.plan().lastWritten().isEmpty()
+                                        ? ""
+                                        : ", and leave out the znodes that keep changing. Written last: "
+                                                + RevertPlan.names(
+                                                        planned.plan().lastWritten())));
             }
-            return new RevertRun(planned.plan(), planned.read()).apply(request -> past.submit(request, change.who()));
+            return new RevertRun(planned, request -> past.submit(request, change.who())).apply();
         }));
     }
 
-    private Mono<Planned> plan(ZnodePath path, AdminRequest query) {
-        PointInTime at = query.pointInTime("at");
-        boolean reopen = query.number("reopen", 0, 1, 0) == 1;
-        return LocalPast.bounded(Mono.defer(() -> {
-                    RevertPlanner planner = new RevertPlanner(PLAN_BYTES_MAX, reopen);
-                    // Packing and hashing a large plan would delay the probes that share this port's event loop.
-                    return past.pages(path)
-                            .addTo(planner, at, Schedulers.boundedElastic())
-                            .publishOn(Schedulers.boundedElastic())
-                            .map(last -> new Planned(last.at(), last.zxid(), planner.plan()));
-                }))
+    private Mono<PlannedRevert> plan(ZnodePath path, AdminRequest query) {
+        RevertOptions options = AdminRequestException.validated(() -> {
+            PlannedRevert.requireInside(path, query.znodes("except"));
+            return new RevertOptions(
+                    query.number("reopen", 0, 1, 0) == 1,
+                    query.number("partial", 0, 1, 0) == 1,
+                    query.znodes("except"));
+        });
+        String deletion = query.text("deletion");
+        if (deletion != null && query.text("at") != null) {
+            throw new AdminRequestException("the parameters at and deletion cannot be combined");
+        }
+        return LocalPast.bounded(
+                        deletion == null
+                                ? PlannedRevert.to(past.pages(path), query.pointInTime("at"), options, MEMORY)
+                                : PlannedRevert.undelete(
+                                        past.pages(path),
+                                        AdminRequestException.validated(() -> Deletion.parse(deletion)),
+                                        options,
+                                        MEMORY))
                 .onErrorMap(RevertException.class, RevertPage::errorOf);
     }
 
     private static AdminRequestException errorOf(RevertException impossible) {
         return impossible.refused().code() == ErrorCode.REPLY_TOO_LARGE
                 ? new AdminRequestException(
-                        "the changes to revert take more than " + (PLAN_BYTES_MAX >> 20)
+                        "the list of changed znodes takes more than " + (PLAN_BYTES_MAX >> 20)
                                 + " MiB, which is the limit of the admin port: use 'fluxkeeper revert', or revert smaller subtrees")
                 : AdminQuery.errorOf(impossible.refused());
     }
 
-    private static Preview preview(ZnodePath path, Planned planned) {
+    private static Preview preview(ZnodePath path, PlannedRevert planned) {
         RevertPlan plan = planned.plan();
         Map<RevertStep.Action, Integer> counts = new EnumMap<>(RevertStep.Action.class);
         for (RevertStep.Action action : RevertStep.Action.values()) {
@@ -130,7 +145,9 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
                 counts,
                 first(plan.steps()),
                 noted.size(),
-                first(noted));
+                first(noted),
+                plan.leftOut().size(),
+                plan.warnings());
     }
 
     private static List<Step> first(List<RevertStep> steps) {

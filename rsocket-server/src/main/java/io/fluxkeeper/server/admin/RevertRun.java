@@ -1,12 +1,18 @@
 package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.past.RevertWriter;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.revert.RevertPlan;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.admin.AdminEndpoint.AdminRequestException;
 import io.fluxkeeper.server.admin.AdminEndpoint.AdminResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -21,9 +27,9 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Applies one plan for {@link RevertPage}, and builds a response that says how far it came, whether or not it failed. */
-final class RevertRun {
+final class RevertRun implements RevertWriter.Target {
     /** The longest wait for all the transactions of a plan. */
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** A busy peer has not applied the transaction, so a retry is safe, and better than a half-reverted subtree. */
     private static final Retry WHILE_BUSY = Retry.backoff(6, Duration.ofMillis(50))
@@ -32,18 +38,18 @@ final class RevertRun {
 
     private final List<Zxid> applied = new CopyOnWriteArrayList<>();
     private final RevertPlan plan;
-    private final Zxid planned;
-
-    /** @param planned the last transaction that the plan has seen */
-    RevertRun(RevertPlan plan, Zxid planned) {
-        this.plan = plan;
-        this.planned = planned;
-    }
+    private final PlannedRevert planned;
+    private final Function<ClientRequest, Mono<ServerReply>> submit;
 
     /** @param submit signals a rejection as a {@link RefusedException} */
-    Mono<AdminResponse> apply(Function<ClientRequest, Mono<ServerReply>> submit) {
-        return new RevertWriter(plan, next -> submit.apply(requestOf(next)).retryWhen(WHILE_BUSY))
-                .apply()
+    RevertRun(PlannedRevert planned, Function<ClientRequest, Mono<ServerReply>> submit) {
+        this.plan = planned.plan();
+        this.planned = planned;
+        this.submit = submit;
+    }
+
+    Mono<AdminResponse> apply() {
+        return RevertWriter.apply(planned, this)
                 .doOnNext(applied::add)
                 .then(Mono.fromSupplier(() -> AdminResponse.json(progress(undoPoint()))))
                 .transform(Timeouts.after(
@@ -55,10 +61,21 @@ final class RevertRun {
                 .onErrorResume(AdminRequestException.class, failed -> Mono.just(failure(failed)));
     }
 
-    private static ClientRequest requestOf(RevertPlan.Transaction transaction) {
-        return transaction.conditions().isEmpty()
-                ? new ClientRequest.Multi(transaction.operations(), null)
-                : new ClientRequest.When(transaction.conditions(), transaction.operations(), List.of(), null);
+    @Override
+    public Mono<ServerReply> write(List<Condition> conditions, List<Operation> operations) {
+        return submit.apply(
+                        conditions.isEmpty()
+                                ? new ClientRequest.Multi(operations, null)
+                                : new ClientRequest.When(conditions, operations, List.of(), null))
+                .retryWhen(WHILE_BUSY);
+    }
+
+    @Override
+    public Mono<Stat> stat(ZnodePath path) {
+        return submit.apply(new ClientRequest.Exists(path, ReadStamp.NONE))
+                .retryWhen(WHILE_BUSY)
+                .cast(ServerReply.Existence.class)
+                .mapNotNull(ServerReply.Existence::stat);
     }
 
     private @Nullable Zxid undoPoint() {
@@ -67,7 +84,7 @@ final class RevertRun {
 
     private AdminResponse failure(AdminRequestException failed) {
         boolean unknown = failed.status().equals(HttpResponseStatus.GATEWAY_TIMEOUT);
-        Zxid before = unknown && applied.isEmpty() ? planned : undoPoint();
+        Zxid before = unknown && applied.isEmpty() ? planned.read() : undoPoint();
         String outcome = before == null
                 ? "No transaction was applied"
                 : applied.size() + " of " + plan.transactions().size() + " transactions were applied"
@@ -82,6 +99,7 @@ final class RevertRun {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("applied", applied.size());
         json.put("transactions", plan.transactions().size());
+        json.put("leftOutCount", plan.leftOut().size());
         json.put("before", before == null ? null : before.toString());
         json.put(
                 "zxid",

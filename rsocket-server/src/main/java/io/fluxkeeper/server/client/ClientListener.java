@@ -74,7 +74,8 @@ public final class ClientListener {
             LoopResources loops,
             PeerRelay.Members members) {
         ClientPortMetrics metrics = new ClientPortMetrics(meters, front, watchBudget);
-        HostReplyEnricher enricher = new HostReplyEnricher(front.port(), metrics, front.load());
+        HostReplyEnricher enricher = new HostReplyEnricher(
+                front.port(), metrics, front.load(), front.limits().requestBytesMax());
         this.services = new ClientServices(
                 front, watchBudget, new LoopEncoders(), metrics, enricher, new PeerRelay(front, enricher, members));
         this.loops = loops;

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.client;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.ConnectedClient;
+import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.FrontPort;
@@ -36,9 +37,11 @@ final class HostReplyEnricher {
     private final FrontPort port;
     private final ClientPortMetrics metrics;
     private final LoadMonitor load;
+    private final int requestBytesMax;
     private volatile @Nullable InetSocketAddress bound;
 
-    HostReplyEnricher(FrontPort port, ClientPortMetrics metrics, LoadMonitor load) {
+    HostReplyEnricher(FrontPort port, ClientPortMetrics metrics, LoadMonitor load, int requestBytesMax) {
+        this.requestBytesMax = requestBytesMax;
         this.load = load;
         this.port = port;
         this.metrics = metrics;
@@ -66,6 +69,11 @@ final class HostReplyEnricher {
                     appends.medianNanos() / 1_000,
                     appends.longestNanos() / 1_000,
                     metrics.diskFreeBytes());
+        }
+        if (answer instanceof ServerReply.Past page && page.limits() != null) {
+            UndoLimits limits = page.limits();
+            return page.withLimits(new UndoLimits(
+                    limits.semanticsVersion(), requestBytesMax, limits.undoableBytes(), limits.diskFull()));
         }
         if (answer instanceof ServerReply.Members members) {
             return withBoundAddress(members);

@@ -155,9 +155,7 @@ class UndoRoutesTest {
     @Test
     void tenThousandProtectedZnodesComeBackFromBeforeTheirDeleteBegan() throws IOException {
         fill("/many", 10_000);
-        long filled = System.currentTimeMillis();
-        // Without a zxid the search samples the past, so the subtree must live for longer than it has been gone.
-        await().until(() -> System.currentTimeMillis() - filled > 2_000);
+
         String last = deleteAll("/many");
 
         JsonNode start = get("/deletion?path=/many");
@@ -205,16 +203,18 @@ class UndoRoutesTest {
     }
 
     @Test
-    void aPlanThatIsTooLargePointsToTheCommandLine() throws IOException {
+    void valuesThatDoNotFitIntoThePlanAreReadAsTheyAreWritten() throws IOException {
         Zxid good = Zxid.ZERO;
         for (int i = 0; i < 18; i++) {
             good = put("/heavy/" + i, i + "x".repeat(1_000_000));
         }
         deleteAll("/heavy");
 
-        assertThat(expect(400, "GET", "/revert?path=/heavy&at=" + good)
-                        .get("error")
-                        .asText())
-                .contains("16 MiB", "fluxkeeper revert");
+        revert(200, "/heavy", good);
+        for (int i = 0; i < 18; i++) {
+            assertThat(client.raw().get("/heavy/" + i).block(SOON).text())
+                    .startsWith(i + "x")
+                    .hasSizeGreaterThan(1_000_000);
+        }
     }
 }

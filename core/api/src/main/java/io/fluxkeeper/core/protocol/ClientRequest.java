@@ -2,6 +2,7 @@ package io.fluxkeeper.core.protocol;
 
 import static io.fluxkeeper.core.protocol.Fields.require;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -624,6 +625,10 @@ public sealed interface ClientRequest {
      * @param after the {@code next} of the previous page; null for the first page
      * @param offset the first byte to read of each value
      * @param length the maximum number of bytes to read of each value; if omitted, as many as fit one reply
+     * @param partial whether to list what is known, and name the gaps, if a part of the subtree does not reach back to {@code at}
+     * @param deletedUpTo to list only the znodes that were deleted after {@code at} and up to this transaction, as they last were. The
+     *     directories that were deleted later are listed too
+     * @param timeline whether to list the subtree's deletions and changes; requires that {@code at} is null
      */
     record GetPast(
             ZnodePath path,
@@ -633,9 +638,27 @@ public sealed interface ClientRequest {
             @Nullable String after,
             int offset,
             @Nullable Integer length,
-            ReadStamp stamp)
+            ReadStamp stamp,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial,
+            @Nullable Zxid deletedUpTo,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean timeline)
             implements ReadRequest {
+        public GetPast(
+                ZnodePath path,
+                @Nullable PointInTime at,
+                @Nullable Integer depth,
+                boolean changed,
+                @Nullable String after,
+                int offset,
+                @Nullable Integer length,
+                ReadStamp stamp) {
+            this(path, at, depth, changed, after, offset, length, stamp, false, null, false);
+        }
+
         public GetPast {
+            if (timeline && (at != null || depth != null)) {
+                throw new IllegalArgumentException("field 'timeline' cannot be combined with 'at' or 'depth'");
+            }
             require(path, "path");
             stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
             if (offset < 0 || length != null && length < 0 || depth != null && depth < 0) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param admin whether the client has had the ADMIN permission at this path ever since that time
  * @param lastAcl the ACL that the znode in {@code then} had when it was deleted; null if the znode was open to all by then,
  *     or still exists
+ * @param since null unless changes were requested and {@code then} is present, and from a peer of release 0.5.0
  */
 public record PastEntry(
         ZnodePath path,
@@ -24,7 +25,29 @@ public record PastEntry(
         @Nullable PastZnode now,
         boolean sameData,
         boolean admin,
-        @Nullable List<Acl> lastAcl) {
+        @Nullable List<Acl> lastAcl,
+        @Nullable Since since) {
+    /**
+     * What has happened to the znode in {@code then}.
+     *
+     * @param version the lowest data version with which it can come back, if no version is to go back or to name two values
+     * @param aversion the highest ACL version that the path has had
+     * @param deleted the transaction that deleted it; null if it still exists
+     * @param increased whether its data is a number, and the current data is a higher one
+     */
+    public record Since(int version, int aversion, @Nullable Zxid deleted, boolean increased) {}
+
+    public PastEntry(
+            ZnodePath path,
+            Status status,
+            @Nullable PastZnode then,
+            @Nullable PastZnode now,
+            boolean sameData,
+            boolean admin,
+            @Nullable List<Acl> lastAcl) {
+        this(path, status, then, now, sameData, admin, lastAcl, null);
+    }
+
     /** Whether the entry describes its znode. */
     public enum Status {
         KNOWN,
@@ -50,7 +73,7 @@ public record PastEntry(
 
     /** Returns a copy with another path, and another znode as {@code then}. */
     public PastEntry with(ZnodePath otherPath, @Nullable PastZnode otherThen) {
-        return new PastEntry(otherPath, status, otherThen, now, sameData, admin, lastAcl);
+        return new PastEntry(otherPath, status, otherThen, now, sameData, admin, lastAcl, since);
     }
 
     /** Returns the error for a caller that needs this znode's past; null if the status is {@code KNOWN}. */
@@ -69,8 +92,8 @@ public record PastEntry(
                         applied,
                         ErrorCode.PAST_INCOMPLETE,
                         path.value(),
-                        "the value that " + path + " had then is not kept. Of znodes that change very often,"
-                                + " the value at each full minute is kept: choose such a time, or a path without this znode");
+                        "the value that " + path + " had then is not kept. Choose a restore point,"
+                                + " such as a full minute or quarter hour, or a path without this znode");
         };
     }
 }

@@ -200,6 +200,10 @@ public sealed interface ServerReply {
      * @param at the point to pass for the next page. It is a zxid if the request named a time after the last transaction
      * @param next the value to pass as {@code after} to get the next page; null on the last page
      * @param missing if changes were requested and the path's parent does not exist now, its first missing ancestor
+     * @param gaps in a partial read, the paths at or below which znodes may be missing without an entry; null if there are none
+     * @param restorePointMillis if the page is incomplete, the nearest earlier time at which the subtree is whole; null if none is known
+     * @param timeline if requested, the latest and the largest events, newest first
+     * @param limits present if the request named no point, unless the peer runs release 0.5.0
      */
     record Past(
             Zxid zxid,
@@ -207,16 +211,46 @@ public sealed interface ServerReply {
             List<PastEntry> entries,
             @Nullable String next,
             PastReach reach,
-            @Nullable ZnodePath missing)
+            @Nullable ZnodePath missing,
+            @Nullable List<ZnodePath> gaps,
+            @Nullable Long restorePointMillis,
+            @Nullable List<PastEvent> timeline,
+            @Nullable UndoLimits limits)
             implements ServerReply {
+        private static final int EVENT_BYTES = 200;
+
         /** The approximate size in JSON of an entry without its path, ACLs and data. */
         private static final int ENTRY_BYTES = 800;
 
         private static final int ACL_ENTRY_BYTES = 64;
 
+        public Past(
+                Zxid zxid,
+                PointInTime at,
+                List<PastEntry> entries,
+                @Nullable String next,
+                PastReach reach,
+                @Nullable ZnodePath missing) {
+            this(zxid, at, entries, next, reach, missing, null, null, null, null);
+        }
+
+        public Past withLimits(UndoLimits others) {
+            return new Past(zxid, at, entries, next, reach, missing, gaps, restorePointMillis, timeline, others);
+        }
+
+        public Past withEntries(List<PastEntry> others) {
+            return new Past(zxid, at, others, next, reach, missing, gaps, restorePointMillis, timeline, limits);
+        }
+
         @Override
         public long readBytes() {
-            return entries.stream().mapToLong(Past::bytesOf).sum();
+            return entries.stream().mapToLong(Past::bytesOf).sum()
+                    + (timeline == null ? 0 : (long) EVENT_BYTES * timeline.size())
+                    + (gaps == null
+                            ? 0
+                            : gaps.stream()
+                                    .mapToLong(gap -> gap.value().length())
+                                    .sum());
         }
 
         /** The approximate size of one entry in a reply. */

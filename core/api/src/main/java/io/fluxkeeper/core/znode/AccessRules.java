@@ -72,4 +72,9 @@ public final class AccessRules {
         IpRange address = IpRange.parse(identity.id());
         return network != null && address != null && network.contains(address);
     }
+
+    /** Whether the ACL lets every client read. */
+    public static boolean isWorldReadable(@Nullable List<Acl> acl) {
+        return allow(acl, Acl.READ, List.of(Identity.ANYONE), true);
+    }
 }

@@ -6,14 +6,17 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.undo.PastReader;
 import io.fluxkeeper.core.undo.PastScan;
+import io.fluxkeeper.core.undo.TimelineScan;
 import io.fluxkeeper.core.undo.UndoBlock;
 import io.fluxkeeper.core.undo.UndoLog;
+import io.fluxkeeper.core.undo.UndoScan;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules reads of the past. One {@link PastScan} runs at a time, and reads one undo block per batch. */
@@ -25,7 +28,7 @@ final class PastReads {
     private boolean loading;
 
     /** A scan, and the state and identities that it was started with. */
-    private record Running(long connection, PastScan scan, UndoLog log, PastReader reader) {}
+    private record Running(long connection, UndoScan scan, UndoLog log, PastReader reader) {}
 
     PastReads(ReplicaContext context, ResponseBudget responseBudget, ChangeLogReads store) {
         this.context = context;
@@ -61,9 +64,16 @@ final class PastReads {
                 || scanning.scan().isOutdated()) {
             PastScan scan = new PastScan(
                     state.undo(), state.tree(), read.request(), reader, state.applied(), state.lastTimeMillis());
-            scanning = new Running(connection, scan, state.undo(), reader);
+            scanning = new Running(
+                    connection,
+                    read.request().timeline()
+                            ? new TimelineScan(
+                                    state.undo(), state.tree(), read.request().path(), reader, scan)
+                            : scan,
+                    state.undo(),
+                    reader);
         }
-        step(scanning);
+        step(scanning, read.request());
     }
 
     private static @Nullable Zxid zxidOf(ClientRequest.GetPast request) {
@@ -85,11 +95,14 @@ final class PastReads {
                         "this ensemble keeps no past, because its setting " + SettingDefinition.UNDO_MILLIS + " is 0");
     }
 
-    private void step(Running scanning) {
+    private void step(Running scanning, ClientRequest.GetPast request) {
         UndoBlock block = scanning.scan().nextBlock();
         if (block == null) {
             int replyBytesMax = context.config.bounds().replyBytesMax();
-            turns.answer(scanning.connection(), scanning.scan().finish(context.state.applied(), replyBytesMax));
+            ServerReply reply = scanning.scan().finish(context.state.applied(), replyBytesMax);
+            turns.answer(
+                    scanning.connection(),
+                    request.at() == null && reply instanceof ServerReply.Past page ? page.withLimits(limits()) : reply);
             return;
         }
         running = scanning;
@@ -100,6 +113,14 @@ final class PastReads {
         } else {
             scanning.scan().read(row);
         }
+    }
+
+    private UndoLimits limits() {
+        return new UndoLimits(
+                context.state.semanticsVersion(),
+                null,
+                context.state.undo().undoableBytes(),
+                !context.broadcast.hasDiskSpace());
     }
 
     private void loaded(Running scanning, String key, byte @Nullable [] row) {

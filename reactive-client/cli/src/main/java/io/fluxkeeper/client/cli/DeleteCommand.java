@@ -1,8 +1,11 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotEmptyException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
@@ -11,6 +14,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -53,6 +57,12 @@ final class DeleteCommand extends ServiceCommand {
             order = 3,
             description = "Print the data of the deleted znode. Fails if the data exceeds 511 bytes.")
     private boolean previous;
+
+    @Option(
+            names = {"-y", "--yes"},
+            order = 4,
+            description = "With -r on a terminal: do not ask if the delete may be permanent.")
+    private boolean yes;
 
     @Parameters(
             paramLabel = "PATH",
@@ -109,6 +119,12 @@ final class DeleteCommand extends ServiceCommand {
                     Objects.requireNonNull(spec).commandLine(),
                     "--recursive: " + path + " belongs to the service and cannot be deleted");
         }
+        Outlook outlook = forecast(service);
+        Prompt prompt = environment().root().prompt();
+        if (outlook == Outlook.AT_RISK && !yes && prompt != null && !prompt.confirm("Delete " + path + "?")) {
+            environment().console().printError("nothing was deleted");
+            return Cli.REFUSED;
+        }
         RecursiveDelete deletion = new RecursiveDelete(service.forWrites(), service, path);
         boolean gone = false;
         try {
@@ -116,7 +132,7 @@ final class DeleteCommand extends ServiceCommand {
         } finally {
             if (!gone && deletion.deleted() > 0) {
                 environment().console().printError("stopped after deleting " + OutputFormat.znodes(deletion.deleted()));
-                mentionRevert(deletion.before());
+                mentionRevert(outlook == Outlook.UNDOABLE ? deletion.before() : null);
             }
         }
         if (!gone) {
@@ -133,10 +149,37 @@ final class DeleteCommand extends ServiceCommand {
                         .put("deleted", deletion.deleted()));
         Zxid before = deletion.before();
         PastReach reach = environment().root().prompt() == null ? null : PastEntries.reachIfKnown(service, path);
-        if (before != null && reach != null && !reach.zxid().isAfter(before)) {
+        if (outlook == Outlook.UNDOABLE
+                && before != null
+                && reach != null
+                && !reach.zxid().isAfter(before)) {
             mentionRevert(before);
         }
         return Cli.OK;
+    }
+
+    private enum Outlook {
+        UNDOABLE,
+        AT_RISK,
+        NO_PAST
+    }
+
+    /** Warns if the delete may be permanent. */
+    private Outlook forecast(BlockingClient service) throws InterruptedException {
+        Console console = environment().console();
+        try {
+            Optional<String> obstacle = service.awaitEnd(
+                    service.forWrites().raw().undoObstacle(path.value()).singleOptional());
+            obstacle.ifPresent(why -> console.printError("WARNING: this delete may be permanent: " + why));
+            return obstacle.isEmpty() ? Outlook.UNDOABLE : Outlook.AT_RISK;
+        } catch (RefusedException | BadRequestException unreadable) {
+            if (Failures.hasCode(unreadable, ErrorCode.PAST_INCOMPLETE)) {
+                console.printError("WARNING: this delete may be permanent: " + Failures.describe(unreadable));
+            }
+            return Outlook.NO_PAST;
+        } finally {
+            service.begin();
+        }
     }
 
     private void mentionRevert(@Nullable Zxid before) {

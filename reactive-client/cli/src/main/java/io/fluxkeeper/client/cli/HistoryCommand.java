@@ -3,14 +3,17 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.ZnodeHistory;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -53,6 +56,12 @@ final class HistoryCommand extends ServiceCommand {
     @Option(names = "--reach", order = 3, description = "Print only how far back the subtree can be read and reverted.")
     private boolean onlyReach;
 
+    @Option(
+            names = "--timeline",
+            order = 4,
+            description = "List the deletions and changes of the whole subtree, and how to revert each.")
+    private boolean timeline;
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -64,6 +73,9 @@ final class HistoryCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
+        if (timeline) {
+            return printTimeline(service);
+        }
         if (onlyReach) {
             return printReach(service);
         }
@@ -94,6 +106,36 @@ final class HistoryCommand extends ServiceCommand {
         return Cli.OK;
     }
 
+    private int printTimeline(BlockingClient service) throws InterruptedException {
+        CommandLine command = Objects.requireNonNull(spec).commandLine();
+        if (onlyReach || at != null || command.getParseResult().hasMatchedOption("--count")) {
+            throw new CommandLine.ParameterException(
+                    command, "--timeline cannot be combined with --reach, --at or --count");
+        }
+        Console console = environment().console();
+        List<PastEvent> events = ProgressReport.await(
+                service, console, service.forReads().timeline(path.value()), () -> "reading the timeline");
+        if (events.isEmpty()) {
+            console.printError("no readable deletion or change in " + path + " was found");
+        } else if (environment().json()) {
+            events.forEach(event -> print(() -> "", () -> Timeline.json(event)));
+        } else {
+            Timeline.lines(events).forEach(console.out()::println);
+        }
+        mentionReach(service);
+        return events.isEmpty() ? Cli.REFUSED : Cli.OK;
+    }
+
+    private static List<String> restorePoints(PastReach reach) {
+        return Objects.requireNonNullElse(reach.restorePoints(), List.<PastReach.RestorePoints>of()).stream()
+                .map(points -> "every "
+                        + Duration.ofMillis(points.periodMillis())
+                                .toString()
+                                .substring(2)
+                                .toLowerCase(Locale.ROOT) + " from " + Instant.ofEpochMilli(points.fromMillis()))
+                .toList();
+    }
+
     private int printReach(BlockingClient service) throws InterruptedException {
         CommandLine command = Objects.requireNonNull(spec).commandLine();
         if (at != null || command.getParseResult().hasMatchedOption("--count")) {
@@ -107,7 +149,8 @@ final class HistoryCommand extends ServiceCommand {
                         .put("path", path.value())
                         .put("zxid", reach.zxid().toString())
                         .put("time", reach.timeMillis())
-                        .put("limitedBy", limitedBy == null ? null : limitedBy.value()));
+                        .put("limitedBy", limitedBy == null ? null : limitedBy.value())
+                        .put("restorePoints", restorePoints(reach)));
         if (service.awaitNullable(service.forReads().raw().exists(path.value())) == null) {
             environment().console().printError(path + " does not exist now; check the spelling, unless it was deleted");
         }
@@ -127,7 +170,10 @@ final class HistoryCommand extends ServiceCommand {
                 + " (zxid " + reach.zxid() + ")"
                 + (reach.limitedBy() == null
                         ? ""
-                        : "; older versions at or below " + reach.limitedBy() + " were dropped or purged");
+                        : "; older versions at or below " + reach.limitedBy() + " were dropped or purged")
+                + (reach.restorePoints() == null
+                        ? ""
+                        : "; earlier restore points: " + String.join(", ", restorePoints(reach)));
     }
 
     private static List<String> row(ZnodeHistory.Revision revision) {

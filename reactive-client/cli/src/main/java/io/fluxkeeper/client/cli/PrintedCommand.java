@@ -14,12 +14,18 @@ final class PrintedCommand {
 
     /** Returns the command that previews a revert, followed by further options. */
     static String revert(CommandEnvironment environment, ZnodePath path, PointInTime to, List<String> options) {
+        return revert(environment, path, List.of("--to", PastPoint.text(to)), options);
+    }
+
+    /** @param target the options that say what to revert */
+    static String revert(CommandEnvironment environment, ZnodePath path, List<String> target, List<String> options) {
         List<String> words = new ArrayList<>();
         if (!environment.outlivesCommand()) {
             words.add("fluxkeeper");
             words.addAll(environment.root().contextChoice().wordsWithoutPassword());
         }
-        words.addAll(List.of("revert", path.value(), "--to", PastPoint.text(to)));
+        words.addAll(List.of("revert", path.value()));
+        words.addAll(target);
         words.addAll(options);
         return words.stream().map(PrintedCommand::quote).collect(Collectors.joining(" "));
     }

@@ -1,21 +1,28 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.BadVersionException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.client.SessionExpiredException;
-import io.fluxkeeper.client.past.RevertWriter;
+import io.fluxkeeper.client.past.Deletion;
+import io.fluxkeeper.client.past.PlannedRevert;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.RevertOptions;
+import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -33,27 +40,32 @@ import reactor.core.publisher.Mono;
         description = {
             "Puts a subtree back as it was, after a preview.",
             "On a terminal, it asks first. Otherwise it needs --yes or --confirm, and exits with 1 without them.",
+            "It also exits with 1 if it has left anything out.",
             ""
         })
 final class RevertCommand extends ServiceCommand {
     private static final String REOPEN = "--reopen";
+    private static final String LEAVE_OUT = "to restore the rest, add --except PATH for each, or --partial";
+
+    /** Deletions that are this close may be parts of one accident. */
+    private static final long NEARBY_MILLIS = 600_000;
 
     /** The mutually exclusive answers to the preview. */
     private static final class Answer {
         @Option(
                 names = {"-y", "--yes"},
-                order = 2,
+                order = 3,
                 description = "Revert without asking.")
         private boolean yes;
 
         @Option(
                 names = "--confirm",
-                order = 3,
+                order = 4,
                 paramLabel = "CODE",
                 description = "Revert only if the plan is still that of the preview that printed this code.")
         private @Nullable String code;
 
-        @Option(names = "--dry-run", order = 4, description = "Only print the preview, and exit with 0.")
+        @Option(names = "--dry-run", order = 5, description = "Only print the preview, and exit with 0.")
         private boolean dryRun;
     }
 
@@ -68,19 +80,43 @@ final class RevertCommand extends ServiceCommand {
     @Option(
             names = "--undelete",
             order = 1,
-            description = "Instead of --to: go back to just before PATH was last deleted.")
+            description = "Instead of --to: bring back deleted znodes as they last were, and touch nothing else.")
     private boolean undelete;
+
+    @Option(
+            names = "--deletion",
+            order = 2,
+            paramLabel = "ZXID-ZXID",
+            description = "The deletion to undelete, from 'history --timeline'. Default: the latest.")
+    private @Nullable String range;
+
+    @Option(
+            names = "--except",
+            order = 8,
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "Leave this subtree as it is. May be repeated.")
+    private List<ZnodePath> except = new ArrayList<>();
+
+    @Option(
+            names = "--partial",
+            order = 9,
+            description = "Leave out the znodes whose past is missing or closed, or that change meanwhile.")
+    private boolean partial;
+
+    /** What is undeleted; null for a revert to a point. */
+    private @Nullable Deletion deletion;
 
     @ArgGroup
     private Answer answer = new Answer();
 
     @Option(
             names = REOPEN,
-            order = 5,
+            order = 6,
             description = "Restore ACLs exactly, even if that grants permissions that were taken away since.")
     private boolean reopen;
 
-    @Option(names = "--all", order = 6, description = "List every step of the preview.")
+    @Option(names = "--all", order = 7, description = "List every step of the preview.")
     private boolean all;
 
     @Parameters(
@@ -98,15 +134,34 @@ final class RevertCommand extends ServiceCommand {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "exactly one of --to and --undelete is required");
         }
+        try {
+            PlannedRevert.requireInside(path, except);
+            deletion = range == null ? null : Deletion.parse(range);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);
+        }
+        if (range != null && !undelete) {
+            throw new ParameterException(Objects.requireNonNull(spec).commandLine(), "--deletion requires --undelete");
+        }
         Console console = environment().console();
         Prompt prompt = environment().root().prompt();
         boolean mayWrite = answer.yes || answer.code != null || prompt != null && !answer.dryRun;
         FluxkeeperClient client = mayWrite ? service.forWrites() : service.forReads();
+        if (undelete && deletion == null && !chooseDeletion(service, client)) {
+            return Cli.REFUSED;
+        }
         Revert revert;
         try {
-            Mono<PointInTime> point = to == null ? beforeDeletion(client) : Mono.just(to.point());
-            revert = service.awaitEnd(point.flatMap(at -> client.asOf(at).previewRevert(path.value(), reopen)));
+            revert = preview(service, client);
         } catch (FluxkeeperException failure) {
+            if (failure instanceof RefusedException refused
+                    && refused.code() == ErrorCode.PAST_INCOMPLETE
+                    && refused.path() != null
+                    && refused.refused().expected() == null) {
+                console.printError(Failures.describe(failure));
+                console.printError("nothing was reverted; " + LEAVE_OUT);
+                return Cli.REFUSED;
+            }
             if (!Failures.hasCode(failure, ErrorCode.INVALID_ACL)) {
                 throw failure;
             }
@@ -116,7 +171,7 @@ final class RevertCommand extends ServiceCommand {
         Zxid previewed = client.lastSeen();
         printPreview(service, revert);
         if (revert.transactions() == 0) {
-            return Cli.OK;
+            return answer.dryRun ? Cli.OK : exitCode(revert);
         }
         if (answer.dryRun) {
             printConfirmCommand(revert, "to apply this plan");
@@ -125,47 +180,103 @@ final class RevertCommand extends ServiceCommand {
         return isConfirmed(revert, prompt) ? apply(service, revert, previewed) : Cli.REFUSED;
     }
 
-    private Mono<PointInTime> beforeDeletion(FluxkeeperClient client) {
-        return client.raw()
-                .beforeDeletion(path.value(), new PastPointConverter().now())
-                .switchIfEmpty(Mono.error(() -> new NoNodeException(ServerReply.Refused.at(
-                        Zxid.ZERO,
-                        ErrorCode.NO_NODE,
-                        path.value(),
-                        "found no deletion of " + path + " in its past; name a point with --to"))));
+    private Mono<Revert> plan(FluxkeeperClient client, RevertOptions options) {
+        return deletion == null
+                ? client.asOf(Objects.requireNonNull(to).point()).previewRevert(path.value(), options)
+                : client.previewUndelete(path.value(), deletion.first(), deletion.last(), options);
     }
 
-    /** A recursive delete may take many transactions, and history shows only the last, so users tend to pick a zxid among them. */
+    private Revert preview(BlockingClient service, FluxkeeperClient client) throws InterruptedException {
+        AtomicLong read = new AtomicLong();
+        return ProgressReport.await(
+                service,
+                environment().console(),
+                plan(client, new RevertOptions(reopen, partial, except, read::set)),
+                () -> "planning: " + read + " znodes so far");
+    }
+
+    /** Picks the deletion from the timeline. Returns false if the user must pick it. */
+    private boolean chooseDeletion(BlockingClient service, FluxkeeperClient client) throws InterruptedException {
+        Console console = environment().console();
+        List<PastEvent> all =
+                ProgressReport.await(service, console, client.timeline(path.value()), () -> "reading the timeline")
+                        .stream()
+                        .filter(PastEvent::deletion)
+                        .toList();
+        if (all.isEmpty()) {
+            throw new NoNodeException(ServerReply.Refused.at(
+                    Zxid.ZERO,
+                    ErrorCode.NO_NODE,
+                    path.value(),
+                    "found no deletion of " + path
+                            + " in its past; 'history --reach' shows how far back that reaches"));
+        }
+        PastEvent chosen = Deletion.obvious(all).orElse(null);
+        if (chosen == null) {
+            console.printError(
+                    "nothing was reverted, because the latest deletion in " + path + " is not the largest; pick one:");
+            Timeline.lines(all).forEach(console::printError);
+            return false;
+        }
+        deletion = Deletion.of(chosen);
+        console.printError("undeleting " + Timeline.time(chosen) + ", " + Timeline.describe(chosen));
+        all.stream()
+                .filter(other -> chosen.first().isAfter(other.last())
+                        && other.missing() > 0
+                        && chosen.timeMillis() - other.endMillis() < NEARBY_MILLIS)
+                .findFirst()
+                .ifPresent(other -> console.printError("WARNING: this leaves out an earlier deletion ("
+                        + Timeline.time(other) + ", " + Timeline.describe(other) + "); to include it, add --deletion "
+                        + new Deletion(other.first(), chosen.last(), false)));
+        return true;
+    }
+
+    /** A recursive delete may take many transactions, and history shows only the last, so users tend to pick a point among them. */
     private void warnIfAmidDeletion(BlockingClient service, Revert revert) throws InterruptedException {
-        Zxid at = revert.at().zxid();
-        if (undelete || at == null) {
+        if (undelete) {
             return;
         }
-        long before = service.awaitEnd(service.forReads()
-                .asOf(RevertWriter.before(at))
-                .entries(path.value(), PastEntries.ALL_LEVELS, false)
-                .count()
-                .onErrorReturn(RefusedException.class, 0L)); // the path or its past may begin at that very point
-        if (before > revert.steps().size()) {
-            environment()
-                    .console()
-                    .printError(
-                            "WARNING: transaction " + at + " deleted "
-                                    + OutputFormat.znodes(
-                                            before - revert.steps().size()) + " in " + path
-                                    + ", which this revert does not restore. To go back to before the whole deletion, use --undelete instead of --to");
+        Zxid zxid = revert.at().zxid();
+        long millis = Objects.requireNonNullElse(revert.at().timeMillis(), 0L);
+        service
+                .awaitEnd(service.forReads().timeline(path.value()).onErrorReturn(FluxkeeperException.class, List.of()))
+                .stream()
+                .filter(event -> event.root()
+                        && (zxid == null
+                                ? event.timeMillis() <= millis && millis < event.endMillis()
+                                : !event.first().isAfter(zxid) && !zxid.isAfter(event.last())
+                                        || event.truncated() && event.before().equals(revert.at())))
+                .forEach(
+                        event -> environment()
+                                .console()
+                                .printError(
+                                        "WARNING: that point lies within a deletion (" + Timeline.describe(event)
+                                                + "), whose first part this revert does not restore. To undo the whole deletion, use --undelete instead of --to"));
+    }
+
+    private int exitCode(Revert revert) {
+        if (revert.leftOut().isEmpty()) {
+            return Cli.OK;
         }
+        environment()
+                .console()
+                .printError("the revert is partial: it leaves out znodes at or below "
+                        + RevertPlan.names(revert.leftOut()));
+        return Cli.REFUSED;
     }
 
     private void printPreview(BlockingClient service, Revert revert) throws InterruptedException {
-        RevertPreview preview = new RevertPreview(path, revert);
+        RevertPreview preview = new RevertPreview(path, revert, deletion);
         if (revert.steps().isEmpty()) {
             if (service.awaitNullable(service.forReads().raw().exists(path.value())) == null) {
                 warnIfAmidDeletion(service, revert);
             }
             PastEntries.requireExists(service, path);
             print(
-                    () -> "Nothing to revert: " + path + " is as it was at " + PastPoint.describe(revert.at()) + ".",
+                    () -> undelete
+                            ? "Nothing to revert: no znode of that deletion is missing."
+                            : "Nothing to revert: " + path + " is as it was at " + PastPoint.describe(revert.at())
+                                    + ".",
                     preview::json);
             return;
         }
@@ -173,6 +284,7 @@ final class RevertCommand extends ServiceCommand {
             revert.steps().forEach(step -> print(() -> "", () -> RevertPreview.json(step)));
         }
         printLines(() -> preview.lines(all), preview::json);
+        revert.warnings().forEach(warning -> environment().console().printError("WARNING: " + warning));
         if (preview.doesToTop(RevertStep.Action.CREATE)) {
             warnIfAmidDeletion(service, revert);
         }
@@ -190,6 +302,12 @@ final class RevertCommand extends ServiceCommand {
             return true;
         }
         if (answer.code != null) {
+            if (!revert.lastWritten().isEmpty()) {
+                environment()
+                        .console()
+                        .printError("written last: " + RevertPlan.names(revert.lastWritten())
+                                + "; --except PATH leaves out a znode that keeps changing");
+            }
             printConfirmCommand(
                     revert,
                     "nothing was reverted, because " + answer.code
@@ -210,11 +328,27 @@ final class RevertCommand extends ServiceCommand {
         AtomicReference<Revert.Progress> progress = new AtomicReference<>(new Revert.Progress(0, previewed));
         Revert.Progress done;
         try {
-            done = service.awaitEnd(
-                    revert.applyWithProgress().doOnNext(progress::set).last());
+            done = ProgressReport.await(
+                    service,
+                    environment().console(),
+                    revert.applyWithProgress().doOnNext(progress::set).last(),
+                    () -> "reverting: " + Objects.requireNonNull(progress.get()).applied() + " of "
+                            + revert.transactions() + " transactions");
         } catch (InterruptedException | RuntimeException failure) {
             int code = Failures.report(failure, environment().console());
-            reportStop(revert, Objects.requireNonNull(progress.get()), code != Cli.REFUSED);
+            Revert.Progress reached = Objects.requireNonNull(progress.get());
+            if (failure instanceof BadVersionException && partial) {
+                exitCode(revert);
+                printCommand("to undo this", undoCommand(revert, PointInTime.of(reached.before())));
+                return code;
+            } else if (failure instanceof BadVersionException) {
+                environment().console().printError(LEAVE_OUT);
+            } else if (SplitWrites.isTooLarge(failure) && revert.transactions() == 1 && !partial) {
+                environment()
+                        .console()
+                        .printError("the revert does not fit into one transaction; --partial allows several");
+            }
+            reportStop(revert, reached, code != Cli.REFUSED && !SplitWrites.isTooLarge(failure));
             if (failure instanceof SessionExpiredException) {
                 service.forgetClient();
             }
@@ -222,14 +356,15 @@ final class RevertCommand extends ServiceCommand {
         }
         PointInTime before = PointInTime.of(done.before());
         print(
-                () -> "Reverted. " + PrintedCommand.introduction(environment(), "To undo this")
+                () -> (revert.leftOut().isEmpty() ? "Reverted. " : "Partly reverted. ")
+                        + PrintedCommand.introduction(environment(), "To undo this")
                         + undoCommand(revert, before),
                 () -> new JsonLine()
                         .put("type", "reverted")
                         .put("path", path.value())
                         .put("transactions", done.applied())
                         .put("before", done.before().toString()));
-        return Cli.OK;
+        return exitCode(revert);
     }
 
     /** @param inFlight whether the outcome of the next transaction is unknown */
@@ -258,12 +393,23 @@ final class RevertCommand extends ServiceCommand {
     private String undoCommand(Revert revert, PointInTime before) {
         boolean replacesAcl =
                 revert.steps().stream().anyMatch(step -> step.acl() || step.action() == RevertStep.Action.REPLACE);
-        return replacesAcl && !reopen ? command(before, REOPEN) : command(before);
+        return PrintedCommand.revert(environment(), path, before, options(reopen || replacesAcl));
     }
 
     private String command(PointInTime point, String... more) {
-        List<String> options = new ArrayList<>(reopen ? List.of(REOPEN) : List.of());
+        List<String> options = options(reopen);
         options.addAll(List.of(more));
-        return PrintedCommand.revert(environment(), path, point, options);
+        return deletion == null
+                ? PrintedCommand.revert(environment(), path, point, options)
+                : PrintedCommand.revert(environment(), path, Timeline.options(deletion), options);
+    }
+
+    private List<String> options(boolean reopens) {
+        List<String> options = new ArrayList<>(reopens ? List.of(REOPEN) : List.of());
+        except.forEach(each -> options.addAll(List.of("--except", each.value())));
+        if (partial) {
+            options.add("--partial");
+        }
+        return options;
     }
 }

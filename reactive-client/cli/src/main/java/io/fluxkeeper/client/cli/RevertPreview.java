@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.Revert;
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -11,9 +12,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the plan of a revert. */
-record RevertPreview(ZnodePath path, Revert revert) {
+record RevertPreview(
+        ZnodePath path, Revert revert, @Nullable Deletion deletion) {
     private static final int STEPS_SHOWN = 20;
 
     /** Whether the revert does this to the subtree's root. */
@@ -25,7 +28,10 @@ record RevertPreview(ZnodePath path, Revert revert) {
     List<String> lines(boolean all) {
         List<RevertStep> steps = revert.steps();
         List<String> lines = new ArrayList<>();
-        lines.add("Revert " + path + " to " + PastPoint.describe(revert.at()) + ":");
+        lines.add(
+                deletion != null
+                        ? "Revert the deletion " + deletion + " in " + path + ":"
+                        : "Revert " + path + " to " + PastPoint.describe(revert.at()) + ":");
         List<RevertStep> shown = all ? steps : mostImportant(steps);
         shown.forEach(step -> lines.add(line(step)));
         if (shown.size() < steps.size()) {
@@ -102,6 +108,12 @@ record RevertPreview(ZnodePath path, Revert revert) {
         Map<RevertStep.Action, Integer> counts = counts();
         for (RevertStep.Action action : RevertStep.Action.values()) {
             line.put(name(action), counts.getOrDefault(action, 0));
+        }
+        if (deletion != null) {
+            line.put("deletion", deletion.toString());
+        }
+        if (!revert.leftOut().isEmpty()) {
+            line.put("leftOut", revert.leftOut().stream().map(ZnodePath::value).toList());
         }
         return line.put("transactions", revert.transactions()).put("code", revert.code());
     }

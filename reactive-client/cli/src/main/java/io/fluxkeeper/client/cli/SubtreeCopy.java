@@ -10,6 +10,7 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.PastTree;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -18,6 +19,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.TransactionPacker;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -41,9 +43,6 @@ final class SubtreeCopy {
      * when the copy replaces it.
      */
     private static final int BATCH_COUNT = ClientRequest.MULTI_OPERATIONS_MAX - 1;
-
-    /** The size limit of a transaction's paths and data; a single larger znode is sent alone. */
-    private static final int BATCH_BYTES = 512 << 10;
 
     /** How many events to prefetch. The number is small, because each event carries a znode's data. */
     private static final int AHEAD = 16;
@@ -90,7 +89,7 @@ final class SubtreeCopy {
     /** The sources of the creates in the batch whose current ACLs have yet to be read. */
     private final List<ZnodePath> sources = new ArrayList<>();
 
-    private long batchBytes;
+    private final TransactionPacker packer = new TransactionPacker(BATCH_COUNT, TransactionPacker.BYTES_MAX);
     private boolean incomplete;
     private boolean topExists;
     private int starts;
@@ -195,7 +194,7 @@ final class SubtreeCopy {
         }
         batch.clear();
         sources.clear();
-        batchBytes = 0;
+        packer.clear();
         copied = 0;
         ephemerals = 0;
         topExists = false;
@@ -241,17 +240,15 @@ final class SubtreeCopy {
             throws InterruptedException {
         topExists |= znode.equals(plan.from);
         ZnodePath path = plan.target(znode);
-        long bytes = (long) path.value().length() + (data == null ? 0 : data.length);
-        if (batch.size() >= BATCH_COUNT || !batch.isEmpty() && batchBytes + bytes > BATCH_BYTES) {
+        boolean creates = isNew && !path.isRoot();
+        Operation write = creates
+                ? new Operation.Create(path.value(), data, CreateMode.PERSISTENT, acl)
+                : new Operation.SetData(path, data, Operation.ANY_VERSION);
+        if (packer.add(List.of(write))) {
             flush();
         }
-        batchBytes += bytes;
         counters.add(path, plan.depth == null ? counter : 0);
-        boolean creates = isNew && !path.isRoot();
-        batch.add(
-                creates
-                        ? new Operation.Create(path.value(), data, CreateMode.PERSISTENT, acl)
-                        : new Operation.SetData(path, data, Operation.ANY_VERSION));
+        batch.add(write);
         copied += isNew ? 1 : 0;
         return creates;
     }
@@ -305,7 +302,7 @@ final class SubtreeCopy {
     /**
      * Tries to write the whole copy in one transaction.
      *
-     * @return false if the old destination is too large to delete in that transaction, or the ensemble cannot delete
+     * @return false if the copy or the old destination is too large for that transaction, or the ensemble cannot delete
      *     subtrees
      */
     private boolean copyAtomically() throws InterruptedException {
@@ -320,7 +317,7 @@ final class SubtreeCopy {
         } catch (NotEmptyException tooMany) {
             return false;
         } catch (BadRequestException refused) {
-            if (plan.replace && Failures.isUnsupported(refused)) {
+            if (SplitWrites.isTooLarge(refused) && all.size() > 1 || plan.replace && Failures.isUnsupported(refused)) {
                 return false;
             }
             throw refused;
@@ -338,11 +335,10 @@ final class SubtreeCopy {
         if (!batch.isEmpty()) {
             List<Operation> all = withAcls();
             targetService.begin();
-            targetService.awaitWrite(target.raw().multi(all));
+            targetService.awaitWrite(SplitWrites.send(all, target.raw()::multi).last());
             targetService.awaitEnd(counters.raiseIfMany().thenReturn(true));
             batch.clear();
             sources.clear();
-            batchBytes = 0;
         }
     }
 

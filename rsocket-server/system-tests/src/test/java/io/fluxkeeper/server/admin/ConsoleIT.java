@@ -659,6 +659,29 @@ class ConsoleIT {
     }
 
     @Test
+    void aDeletionIsPickedFromTheTimelineAndAPartIsLeftOut() throws Exception {
+        createChildren("/picked/jobs", 5);
+        client.raw().deleteSubtree("/picked/jobs").blockLast(SOON);
+        set("/picked/newer", "work");
+        browser.run("location.hash = '#/past/picked'");
+        browser.awaitText("#events", "6 znodes deleted");
+        browser.photograph(PICTURES.resolve("timeline.png"));
+        browser.click("#events button[aria-label^='Undelete']");
+        browser.awaitText("#plan", "create 6 znodes");
+        browser.type("#except", "/picked/jobs/item-1");
+        browser.click("#past-title");
+        browser.awaitText("#plan-notes", "/picked/jobs/item-1: it is left out");
+        browser.photograph(PICTURES.resolve("left-out.png"));
+        browser.click("#revert");
+        confirm("create 5 znodes");
+        browser.awaitText("#done-text", "Partly reverted");
+
+        assertThat(childCount("/picked/jobs")).isEqualTo(4);
+        assertThat(value("/picked/newer")).isEqualTo("work");
+        browser.click("#dismiss");
+    }
+
+    @Test
     void folderThatWasDeletedZnodeByZnodeComesBackWholeWithItsAcls() throws Exception {
         createChildren("/lost/config", 33);
         client.raw()

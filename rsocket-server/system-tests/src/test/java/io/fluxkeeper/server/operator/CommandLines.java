@@ -37,7 +37,7 @@ public record CommandLines(String address) {
                 .until(() -> run("--json", "settings").out().contains("{\"name\":\"enforceAcls\",\"value\":1,"));
     }
 
-    Run withInput(String input, String... words) {
+    public Run withInput(String input, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = Cli.run(

@@ -74,6 +74,21 @@ final class PastModel {
                         && node.acl.stream().noneMatch(entry -> entry.identity().equals(Identity.ANYONE)));
     }
 
+    /** Whether a znode of the copy that has not survived has a closed ancestor, up to the nearest that has. */
+    boolean wasClosedFromAbove(int copy, ZnodePath path) {
+        Node then = copies.get(copy).tree.get(path);
+        return then != null && !then.isEphemeral() && hasClosedAncestor(copy, path);
+    }
+
+    private boolean hasClosedAncestor(int copy, ZnodePath path) {
+        Node now = tree.get(path);
+        ZnodePath parent = path.parent();
+        if (parent == null || now != null && !now.czxid.isAfter(copies.get(copy).zxid)) {
+            return false;
+        }
+        return wasClosedSince(copy, parent) || hasClosedAncestor(copy, parent);
+    }
+
     /**
      * Returns the texts that a subtree must have after a revert.
      *

@@ -46,6 +46,7 @@ import reactor.util.function.Tuples;
 final class RandomChanges {
     static final ZnodePath TOP = ZnodePath.of("/t");
     private static final Duration SOON = SinglePeerEnsemble.SOON;
+    private static final String NOT_KEPT = "not kept";
     private static final Duration TTL = Duration.ofDays(1);
     private static final Acl ANNA = new Acl(Acl.ALL, new Identity("digest", "anna:" + digestOf("anna:secret")));
 
@@ -139,6 +140,7 @@ final class RandomChanges {
     private void setAcl(FluxkeeperClient anna, ZnodePath path, @Nullable List<Acl> acl) {
         PastModel.Node node = model.tree.get(path);
         model.tree.put(path, node.with(node.data(), acl, node.creates()));
+
         model.commit(anna.raw().setAcl(path.value(), acl).block(SOON).zxid(), null);
     }
 
@@ -192,8 +194,10 @@ final class RandomChanges {
         Map<ZnodePath, String> expected =
                 model.reverted(copy, top, reopen ? null : Comparator.comparing(ACLS::indexOf));
         PastModel.Node parent = model.tree.get(top.parent());
-        if (anna.pastReach(top.value()).block(SOON).zxid().isAfter(past.zxid())) {
-            assertThatThrownBy(() -> preview.block(SOON)).hasMessageStartingWith("PAST_INCOMPLETE");
+        if (anna.pastReach(top.value()).block(SOON).zxid().isAfter(past.zxid())
+                && !preview.map(any -> true)
+                        .onErrorResume(RefusedException.class, refused -> Mono.just(!isIncomplete(refused)))
+                        .block(SOON)) {
             return;
         } else if (!top.equals(TOP) && !expected.isEmpty() && (parent == null || parent.isEphemeral())) {
             assertThatThrownBy(() -> preview.flatMap(Revert::apply).block(SOON)).isInstanceOf(RefusedException.class);
@@ -221,6 +225,7 @@ final class RandomChanges {
                 .as("a second revert")
                 .isZero();
         if (before != null) {
+
             model.tree.keySet().removeIf(top::contains);
             model.tree.putAll(actual);
             model.commit(before.next(), null);
@@ -284,7 +289,11 @@ final class RandomChanges {
                     .block(SOON);
             for (Tuple2<Integer, Object> read : reads) {
                 PointInTime point = pointOf(read.getT1());
-                Object expected = expected(read.getT1(), top, stranger, reach);
+                Object expected = expected(read.getT1(), top, stranger);
+                if (reach != null
+                        && reach.zxid().isAfter(model.copies.get(read.getT1()).zxid())) {
+                    expected = withGapsOf(read.getT2(), expected);
+                }
                 assertThat(read.getT2())
                         .as("%s at %s, read by %s", top, point, stranger ? "a stranger" : "anna")
                         .isEqualTo(expected);
@@ -305,11 +314,19 @@ final class RandomChanges {
                 : PointInTime.of(model.copies.get(copy).zxid());
     }
 
-    /** @param reach null if the reader may not read the znode now */
-    private Object expected(int copy, ZnodePath top, boolean stranger, @Nullable PastReach reach) {
-        if (reach != null && reach.zxid().isAfter(model.copies.get(copy).zxid())) {
-            return ErrorCode.PAST_INCOMPLETE;
-        } else if (stranger && model.wasClosedSince(copy, top)) {
+    /** Before the reach, a read may fail or lack values. All that it does return must be right. */
+    private static Object withGapsOf(Object read, Object expected) {
+        if (read instanceof Map<?, ?> texts && expected instanceof Map<?, ?> whole) {
+            Map<Object, Object> gapped = new TreeMap<>(whole);
+            gapped.replaceAll(
+                    (path, text) -> NOT_KEPT.equals(texts.get(path)) && !text.equals("denied") ? NOT_KEPT : text);
+            return gapped;
+        }
+        return read == ErrorCode.PAST_INCOMPLETE ? read : expected;
+    }
+
+    private Object expected(int copy, ZnodePath top, boolean stranger) {
+        if (stranger && (model.wasClosedSince(copy, top) || model.wasClosedFromAbove(copy, top))) {
             return ErrorCode.NO_AUTH;
         }
         Map<ZnodePath, String> past = model.past(copy, top, stranger);
@@ -325,13 +342,15 @@ final class RandomChanges {
                         PastEntry::path,
                         entry -> entry.status() == PastEntry.Status.DENIED
                                 ? "denied"
-                                : new PastModel.Node(
-                                                textOf(entry.then()),
-                                                entry.then().acl(),
-                                                kindOf(entry.then()),
-                                                Zxid.ZERO,
-                                                0)
-                                        .text(),
+                                : entry.status() == PastEntry.Status.NOT_KEPT
+                                        ? NOT_KEPT
+                                        : new PastModel.Node(
+                                                        textOf(entry.then()),
+                                                        entry.then().acl(),
+                                                        kindOf(entry.then()),
+                                                        Zxid.ZERO,
+                                                        0)
+                                                .text(),
                         TreeMap::new)
                 .cast(Object.class)
                 .onErrorResume(RefusedException.class, refused -> Mono.just(refused.code()));

@@ -3,10 +3,19 @@ package io.fluxkeeper.server.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PastEvent;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.revert.RevertOptions;
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.RestoredPeers;
@@ -29,6 +38,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +82,67 @@ class UndoModelTest {
         assertThat(changes.outcomes)
                 .containsKeys(
                         "CREATE", "DELETE", "read by zxid", "read by time", "NO_AUTH", "NO_NODE", "PAST_INCOMPLETE");
+    }
+
+    /** {@code RetentionTest} checks the restore points, and the default room. */
+    @Test
+    void anAccidentOfAnySizeIsUndoneExactlyInAFullLogBesideBusyNeighbours() {
+        try (SinglePeerEnsemble peer = new SinglePeerEnsemble()) {
+            FluxkeeperClient client = peer.lastingClient();
+            client.admin().changeSettings(Map.of("undoBytesMax", 8L << 20)).block(SOON);
+            Zxid start = client.lastSeen();
+            churn(client, 200);
+            assertThat(client.pastReach("/busy").block(SOON).zxid())
+                    .as("the log is full")
+                    .isGreaterThan(start);
+            for (int size : List.of(1, 40, 1_500)) {
+                String top = "/app-" + size;
+                Zxid good = push(client, top, size, "good");
+                List<String> expected = contents(client, top);
+                push(client, top, size, "bad");
+                churn(client, 20);
+                client.asOf(good).previewRevert(top).flatMap(Revert::apply).block(SOON);
+                assertThat(contents(client, top)).isEqualTo(expected);
+
+                client.raw().deleteSubtree(top).blockLast(SOON);
+                churn(client, 20);
+                PastEvent deletion = client.timeline(top).block(SOON).get(0);
+                client.previewUndelete(
+                                top, deletion.first(), deletion.last(), new RevertOptions(false, false, List.of()))
+                        .flatMap(Revert::apply)
+                        .block(SOON);
+                assertThat(contents(client, top)).isEqualTo(expected);
+            }
+        }
+    }
+
+    private static void churn(FluxkeeperClient client, int jobs) {
+        Flux.range(0, jobs)
+                .map(i -> "/busy/" + i % 20 + "/job-" + i)
+                .flatMap(
+                        path -> client.raw()
+                                .createWithParents(path, new byte[60_000])
+                                .then(client.raw().delete(path)),
+                        8)
+                .blockLast(SOON);
+    }
+
+    private static Zxid push(FluxkeeperClient client, String top, int size, String text) {
+        return Flux.range(0, size)
+                .<Operation>map(i ->
+                        new RecipeOperation.Put(ZnodePath.of(top + "/" + i), ZnodeData.text((text + i).repeat(200))))
+                .buffer(250)
+                .concatMap(client.raw()::multi)
+                .blockLast(SOON)
+                .zxid();
+    }
+
+    private static List<String> contents(FluxkeeperClient client, String top) {
+        return client.raw()
+                .list(ChildrenSpec.of(top), true)
+                .map(child -> child.name() + " " + child.text())
+                .collectList()
+                .block(SOON);
     }
 
     private FluxkeeperClient connect(String addresses, boolean anna) {

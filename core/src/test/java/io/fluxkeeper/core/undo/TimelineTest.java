@@ -1,0 +1,137 @@
+package io.fluxkeeper.core.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PastEvent;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The timeline, and partial reads, at the state machine. */
+class TimelineTest {
+    private static final Identity STRANGER = new Identity("ip", "10.0.0.1");
+    private static final List<Acl> CLOSED = List.of(new Acl(Acl.ALL, new Identity("digest", "anna:hash")));
+    private static final ZnodePath APP = ZnodePath.of("/app");
+
+    private UndoHarness peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 0);
+
+    private List<PastEvent> deletions(Identity who) {
+        TimelineScan scan = new TimelineScan(
+                peer.log(),
+                peer.store.state.tree(),
+                APP,
+                new PastReader(List.of(who), true),
+                peer.scan(UndoHarness.request("/app", null, null), who));
+        return ((ServerReply.Past) peer.finish(scan))
+                .timeline().stream().filter(PastEvent::deletion).toList();
+    }
+
+    private List<Integer> counts() {
+        return deletions(Identity.SUPER).stream().map(PastEvent::count).toList();
+    }
+
+    private void fill(String prefix, int count, String text) {
+        IntStream.range(0, count).forEach(i -> peer.put(prefix + i, text));
+    }
+
+    private void delete(String prefix, int count, int batch, long pauseMillis) {
+        for (int from = 0; from < count; from += batch) {
+            peer.write(IntStream.range(from, Math.min(count, from + batch))
+                    .mapToObj(i -> new Operation.Delete(ZnodePath.of(prefix + i), -1))
+                    .toArray(Operation[]::new));
+            peer.store.timeMillis += pauseMillis;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 1", "7, 200", "8, 1", "8, 50", "8, 200"})
+    void aRecursiveDeleteIsToldFromTheDrainingAndTheChangesBeforeIt(int version, int batch) {
+        peer = new UndoHarness(version, 128 << 20);
+        fill("/app/job", 20, "");
+        fill("/app/n", 450, "old");
+        fill("/app/n", 450, "new");
+        delete("/app/job", 20, 1, 200);
+        delete("/app/n", 450, batch, 2);
+        peer.delete("/app");
+
+        assertThat(counts()).containsExactly(451, 20);
+        assertThat(deletions(Identity.SUPER)).noneMatch(PastEvent::truncated);
+    }
+
+    @Test
+    void moreTransactionsThanTheScanHoldsAreStillOneDeletion() {
+        fill("/app/n", 20_000, "");
+        delete("/app/n", 20_000, 1, 1);
+
+        assertThat(counts()).containsExactly(20_000);
+    }
+
+    @Test
+    void aContainerThatIsReapedLaterBelongsToTheDeletionOfItsChildren() {
+        peer.write(new Operation.Create("/app", null, CreateMode.CONTAINER, null));
+        fill("/app/n", 3, "");
+        delete("/app/n", 3, 3, UndoHarness.MINUTE);
+        peer.delete("/app");
+
+        assertThat(counts()).containsExactly(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void aDeletionWhoseStartWasDroppedSaysSo(int version) {
+        peer = new UndoHarness(version, 64 << 10);
+        fill("/app/n", 500, "x".repeat(400));
+        delete("/app/n", 500, 1, 1);
+        peer.delete("/app");
+
+        assertThat(deletions(Identity.SUPER)).singleElement().matches(PastEvent::truncated);
+    }
+
+    @Test
+    void aStrangerLearnsNothingBelowAClosedDirectoryEvenIfItsRecordsAreGone() {
+        peer.put("/app/open", "x");
+        peer.put("/app/closed/secret", "x");
+        PointInTime before = peer.write(new Operation.SetAcl(ZnodePath.of("/app/closed"), CLOSED, -1));
+        peer.delete("/app");
+        assertThat(deletions(STRANGER)).extracting(PastEvent::count).containsExactly(3);
+
+        Moment lost = peer.log().open.removeIf(record -> record.path().equals("/app/closed"));
+        peer.log().horizons.raise(Labels.of("/app/closed"), lost, false);
+
+        assertThat(UndoHarness.linesOf((ServerReply.Past) partial(before, null)))
+                .containsExactly("/app=", "/app/closed=NOT_KEPT", "/app/open=x");
+        assertThat(partial(before, "/app/closed/a")).isInstanceOf(ServerReply.Refused.class);
+    }
+
+    @Test
+    void aValueThatIsNotKeptComesWithTheRestorePointBeforeItsZxid() {
+        peer.put("/app/hot", "");
+        peer.store.timeMillis += UndoHarness.MINUTE;
+        IntStream.range(0, 5_000).forEach(i -> peer.put("/app/hot", "x".repeat(400)));
+        PointInTime thinned = peer.put("/app/hot", "thinned");
+        peer.put("/app/hot", "");
+
+        assertThat(((ServerReply.Past) partial(thinned, null)).restorePointMillis())
+                .isEqualTo(101 * UndoHarness.MINUTE);
+    }
+
+    private ServerReply partial(PointInTime at, @Nullable String after) {
+        return peer.finish(peer.scan(
+                new ClientRequest.GetPast(APP, at, null, false, after, 0, null, ReadStamp.NONE, true, null, false),
+                STRANGER));
+    }
+}

@@ -1,0 +1,102 @@
+package io.fluxkeeper.client.past;
+
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.PastEvent;
+import io.fluxkeeper.core.protocol.ServerReply;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The transactions whose deletes are to be undone, from the first to the last.
+ *
+ * @param truncated whether the deletion may have begun earlier, in a part of the past that is not kept
+ */
+public record Deletion(Zxid first, Zxid last, boolean truncated) {
+    public Deletion {
+        if (first.equals(Zxid.ZERO) || first.isAfter(last)) {
+            throw new IllegalArgumentException(
+                    "a deletion must be a range of zxids, such as 4:170-4:172, with the earlier one first");
+        }
+    }
+
+    public static Deletion of(PastEvent event) {
+        return new Deletion(event.first(), event.last(), event.truncated());
+    }
+
+    /** Parses {@link #toString}, or a single zxid. */
+    public static Deletion parse(String text) {
+        int dash = text.indexOf('-');
+        return new Deletion(
+                Zxid.parse(dash < 0 ? text : text.substring(0, dash)), Zxid.parse(text.substring(dash + 1)), false);
+    }
+
+    /** Returns this range with what the timeline knows about its start. */
+    Deletion in(List<PastEvent> timeline) {
+        return new Deletion(
+                first,
+                last,
+                timeline.stream()
+                        .anyMatch(event -> event.deletion()
+                                && event.truncated()
+                                && event.first().equals(first)));
+    }
+
+    /**
+     * Returns the deletion that a user means who names none: that of the root, or else the latest. Empty if there is none, or if another
+     * since the root's deletion has left more znodes missing.
+     */
+    public static Optional<PastEvent> obvious(List<PastEvent> timeline) {
+        PastEvent largest = null;
+        for (PastEvent event : timeline.stream().filter(PastEvent::deletion).toList()) {
+            // What was deleted before a larger deletion that has been undone is not offered next.
+            largest = largest == null
+                            || event.missing() > largest.count()
+                            || event.missing() > largest.missing() && event.root()
+                    ? event
+                    : largest;
+            if (event.root()) {
+                break;
+            }
+        }
+        return largest != null && (largest.root() || isLatest(largest, timeline))
+                ? Optional.of(largest)
+                : Optional.empty();
+    }
+
+    private static boolean isLatest(PastEvent event, List<PastEvent> timeline) {
+        return timeline.stream()
+                .noneMatch(other -> other.deletion() && other.last().isAfter(event.last()));
+    }
+
+    /**
+     * Finds the latest deletion of a subtree's root. Fails if its start is not kept.
+     *
+     * @param zxid if present, a transaction that must be part of the deletion
+     */
+    public static Mono<PastEvent> ofRoot(PastPages pages, @Nullable Zxid zxid) {
+        return pages.timeline()
+                .flatMapIterable(events -> events)
+                .filter(event ->
+                        event.root() && (zxid == null || !event.first().isAfter(zxid) && !zxid.isAfter(event.last())))
+                .next()
+                .doOnNext(event -> {
+                    if (event.truncated()) {
+                        throw new RefusedException(ServerReply.Refused.at(
+                                event.last(),
+                                ErrorCode.PAST_INCOMPLETE,
+                                pages.path().value(),
+                                "the start of the deletion of " + pages.path() + " is not kept, but only its last "
+                                        + event.count() + " znodes"));
+                    }
+                });
+    }
+
+    @Override
+    public String toString() {
+        return first + "-" + last;
+    }
+}

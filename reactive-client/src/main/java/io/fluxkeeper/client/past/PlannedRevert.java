@@ -1,0 +1,82 @@
+package io.fluxkeeper.client.past;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.RevertOptions;
+import io.fluxkeeper.core.revert.RevertPlan;
+import io.fluxkeeper.core.revert.RevertPlanner;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * A plan, and where its values come from.
+ *
+ * @param read the last transaction that the plan has seen
+ */
+public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zxid read, boolean partial) {
+    /** The limits on the heap for the list of changed znodes, and for their values. Further values are read as they are written. */
+    public record Memory(long znodeBytesMax, long valueBytesMax) {}
+
+    /** Plans to put a subtree back as it was. Fails with a {@link RevertException} if that is impossible. */
+    public static Mono<PlannedRevert> to(PastPages pages, PointInTime at, RevertOptions options, Memory memory) {
+        return plan(pages, at, null, options, memory);
+    }
+
+    /** Plans to bring back the znodes of a deletion that are still missing. */
+    public static Mono<PlannedRevert> undelete(
+            PastPages pages, Deletion deletion, RevertOptions options, Memory memory) {
+        return pages.timeline()
+                .flatMap(timeline -> plan(
+                        pages,
+                        PointInTime.of(RevertWriter.before(deletion.first())),
+                        deletion.in(timeline),
+                        options,
+                        memory));
+    }
+
+    /** @throws IllegalArgumentException if a path to leave out is not below the subtree's root, and so is probably mistyped */
+    public static void requireInside(ZnodePath top, List<ZnodePath> except) {
+        for (ZnodePath path : except) {
+            if (!top.contains(path) || top.equals(path)) {
+                throw new IllegalArgumentException(
+                        "a path to leave out must be below " + top + ", but " + path + " is not");
+            }
+        }
+    }
+
+    private static Mono<PlannedRevert> plan(
+            PastPages subtree, PointInTime at, @Nullable Deletion deletion, RevertOptions options, Memory memory) {
+        Zxid deletedUpTo = deletion == null ? null : deletion.last();
+        return subtree.overview().flatMap(overview -> {
+            PastPages pages = new PastPages(subtree.source(), subtree.path(), overview.limits() != null, deletedUpTo);
+            RevertPlanner planner = new RevertPlanner(
+                    memory.znodeBytesMax(),
+                    memory.valueBytesMax(),
+                    options,
+                    UndoForecast.limitsOf(overview),
+                    deletedUpTo);
+            if (deletion != null && deletion.truncated()) {
+                planner.addTruncated(pages.path());
+            }
+            return addPage(pages, planner, at, null)
+                    .expand(page ->
+                            page.next() == null ? Mono.empty() : addPage(pages, planner, page.at(), page.next()))
+                    .last()
+                    .publishOn(Schedulers.boundedElastic())
+                    .map(last -> new PlannedRevert(planner.plan(), pages, last.at(), last.zxid(), options.partial()));
+        });
+    }
+
+    /** Planning a large subtree on an event loop would delay its heartbeats and probes. */
+    private static Mono<ServerReply.Past> addPage(
+            PastPages pages, RevertPlanner planner, PointInTime at, @Nullable String after) {
+        boolean withValues = planner.wantsValues();
+        return pages.changes(at, after, withValues)
+                .publishOn(Schedulers.boundedElastic())
+                .doOnNext(page -> planner.add(page, withValues));
+    }
+}

@@ -1,0 +1,66 @@
+package io.fluxkeeper.client.past;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.protocol.PastEntry;
+import io.fluxkeeper.core.protocol.PastZnode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.UndoLimits;
+import io.fluxkeeper.core.znode.Acl;
+import java.util.List;
+import java.util.Objects;
+import reactor.core.publisher.Mono;
+
+/** Tells before a delete whether the undo log will keep it. */
+public final class UndoForecast {
+    /** A peer of release 0.5.0 reports no limits. These are its defaults. */
+    private static final UndoLimits OLD_PEER = new UndoLimits(SemanticsVersion.UNDO, null, 1L << 20, false);
+
+    /** An upper bound on the size of an undo record or an ACL entry, without its text and data. */
+    private static final int RECORD_BYTES = 136;
+
+    private UndoForecast() {}
+
+    static UndoLimits limitsOf(ServerReply.Past overview) {
+        return Objects.requireNonNullElse(overview.limits(), OLD_PEER);
+    }
+
+    /** Emits why a delete of the subtree may be permanent; empty if it can be undone. Fails if the past cannot be read at all. */
+    public static Mono<String> obstacle(PastPages pages) {
+        return pages.overview().flatMap(overview -> {
+            UndoLimits limits = limitsOf(overview);
+            Long bytesMax = limits.undoableBytes();
+            if (limits.diskFull()) {
+                return Mono.just("the disk is full, so the undo log gives up its room");
+            }
+            if (bytesMax == null) {
+                return Mono.empty();
+            }
+            return pages.all(overview.at(), null, false, false)
+                    .map(page -> page.entries().stream()
+                            .mapToLong(UndoForecast::bytesOf)
+                            .sum())
+                    .scan(Long::sum)
+                    .filter(bytes -> bytes > bytesMax)
+                    .next()
+                    .map(bytes -> limits.semanticsVersion() < SemanticsVersion.RESTORE_POINTS
+                            ? "before semantics version " + SemanticsVersion.RESTORE_POINTS
+                                    + ", a full undo log drops a delete of this size first"
+                            : "the subtree is too large for the setting undoBytesMax");
+        });
+    }
+
+    private static long bytesOf(PastEntry entry) {
+        PastZnode znode = entry.then();
+        List<Acl> acl = znode == null ? null : znode.acl();
+        return (long) RECORD_BYTES
+                + BinaryWriter.utf8Length(entry.path().value())
+                + (znode == null ? 0 : znode.stat().dataLength())
+                + (acl == null
+                        ? 0
+                        : acl.stream()
+                                .mapToLong(each ->
+                                        RECORD_BYTES + each.identity().id().length())
+                                .sum());
+    }
+}

@@ -1,0 +1,29 @@
+// Lists the deletions and changes of a subtree, each with a button that previews its revert.
+
+import { get } from "./peer.js";
+import { openPast } from "./route.js";
+import { $, button, createElement } from "./text.js";
+import { counted, number, time } from "./units.js";
+
+let latest = null; // the request whose reply is to be shown
+
+export async function show(path, open) {
+  const request = latest = get("past", { path, timeline: 1 });
+  $("past-timeline").open = open;
+  $("events").replaceChildren(hint("Loading …"));
+  const rows = await request.then(({ items }) => items.map(event => row(path, event)), error => [hint(error.message)]);
+  if (latest === request) {
+    $("events").replaceChildren(...rows.length > 0 ? rows : [hint("No deletion or change is kept.")]);
+  }
+}
+
+const hint = text => createElement("li", text, { class: "hint" });
+
+function row(path, { deletion, before, timeMillis, count, missing, truncated }) {
+  const what = deletion
+    ? `${counted(count, "znode")} deleted${missing < count ? `, ${number(missing)} still missing` : ""}`
+    : counted(count, "change");
+  const text = `${time(timeMillis)}, ${truncated ? "at least " : ""}${what}`;
+  const action = deletion ? "Undelete" : "Revert to before this";
+  return createElement("li", [text, " ", button(`${action} …`, `${action}: ${text}`, () => openPast(path, deletion ?? before))]);
+}

@@ -1,0 +1,251 @@
+package io.fluxkeeper.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.client.FluxkeeperAdmin;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.PastTree;
+import io.fluxkeeper.client.Revert;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.revert.RevertOptions;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.operator.CommandLines;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+
+/** Undo from the command line while programs keep running, and with limits in the way. */
+@Tag("slow")
+class UndoBesideProgramsTest {
+    private static final Duration SOON = SinglePeerEnsemble.SOON;
+
+    @TempDir
+    private static Path data;
+
+    private static SinglePeerEnsemble peer;
+    private static FluxkeeperClient client;
+    private static CommandLines cli;
+
+    @BeforeAll
+    static void start() {
+        peer = new SinglePeerEnsemble(
+                data, server -> server.set(ConfigKey.REQUEST_BYTES_MAX, "32KiB"), options -> options);
+        client = peer.client();
+        cli = new CommandLines(peer.address());
+    }
+
+    @AfterAll
+    static void stop() {
+        peer.close();
+    }
+
+    private static long put(String path, String text) {
+        return client.at(path).put(text).block(SOON).mzxid().value();
+    }
+
+    private static String get(String path) {
+        return client.raw().get(path).block(SOON).text();
+    }
+
+    private static long fill(String parent, int count, String text) {
+        return Flux.range(0, count)
+                .flatMapSequential(i -> client.at(parent + "/" + i).put(text), 16)
+                .blockLast(SOON)
+                .mzxid()
+                .value();
+    }
+
+    private static void deleteOneByOne(String parent, int count) {
+        Flux.range(0, count)
+                .flatMap(i -> client.raw().delete(parent + "/" + i), 16)
+                .blockLast(SOON);
+    }
+
+    private static String run(int code, String line) {
+        CommandLines.Run run = cli.run(line.split(" ", -1));
+        assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
+        return run.out() + run.err();
+    }
+
+    @Test
+    void aDeleteThatExceedsTheOperatorsLimitIsAnnouncedAndNeverRevertedInPartSilently() throws IOException {
+        fill("/large", 120, "x".repeat(20_000));
+        fill("/warned", 60, "x".repeat(20_000));
+        FluxkeeperAdmin admin = peer.operator().admin();
+        admin.changeSettings(Map.of("undoBytesMax", 1L << 20)).block(SOON);
+        try {
+            deleteOneByOne("/large", 120);
+            client.raw().delete("/large").block(SOON);
+
+            assertThat(run(1, "revert /large --undelete --yes")).contains("is not kept", "--partial");
+            run(1, "get /large");
+            assertThat(run(1, "revert /large --undelete --yes --partial")).contains("Partly reverted");
+            assertThat(peer.children("/large")).hasSizeBetween(10, 119);
+            assertThat(run(0, "delete -r /warned")).contains("may be permanent", "undoBytesMax");
+        } finally {
+            admin.changeSettings(Map.of("undoBytesMax", 128L << 20)).block(SOON);
+        }
+    }
+
+    @Test
+    void finishedJobsAndOlderValuesStayAway() {
+        put("/draining/config", "old");
+        fill("/draining/jobs", 30, "job");
+        deleteOneByOne("/draining/jobs", 20);
+        put("/draining/config", "new");
+        run(0, "delete -r /draining");
+
+        String output = run(0, "revert /draining --undelete --yes");
+
+        assertThat(get("/draining/config")).isEqualTo("new");
+        assertThat(peer.children("/draining/jobs")).hasSize(10);
+        assertThat(output).contains("leaves out an earlier deletion");
+        assertThat(run(0, "history --timeline /draining"))
+                .contains("20 znodes deleted", "13 znodes deleted, 0 still missing", "1 change");
+        assertThat(run(0, "revert /draining --undelete --yes")).contains("Nothing to revert");
+    }
+
+    @Test
+    void undeletingChildrenKeepsTheNewerWork() {
+        fill("/running", 10, "old");
+        deleteOneByOne("/running", 8);
+        put("/running/0", "again");
+        put("/running/9", "newer");
+        put("/running/added", "newer");
+
+        assertThat(run(0, "revert /running --undelete --yes")).contains("/running/0: it was created again");
+
+        assertThat(Stream.of("0", "1", "9", "added").map(name -> get("/running/" + name)))
+                .containsExactly("again", "old", "newer", "newer");
+    }
+
+    @Test
+    void aBusyZnodeIsNamedAndCanBeLeftOut() {
+        put("/busy/hot", "first");
+        long good = fill("/busy", 50, "good");
+        fill("/busy", 50, "bad");
+        put("/busy/hot", "second");
+        PastTree past = client.asOf(new Zxid(good));
+        Revert whole = past.previewRevert("/busy").block(SOON);
+        put("/busy/hot", "third");
+        assertThatThrownBy(() -> whole.apply().block(SOON)).hasMessageContaining("/busy/hot has changed");
+
+        Revert partial = past.previewRevert("/busy", new RevertOptions(false, true, List.of()))
+                .block(SOON);
+        put("/busy/hot", "fourth");
+        assertThatThrownBy(() -> partial.apply().block(SOON))
+                .hasMessageContainingAll("/busy/hot has changed", "other znodes were reverted");
+        assertThat(get("/busy/49")).isEqualTo("good");
+
+        put("/busy/49", "bad");
+        run(2, "revert /busy --yes --except /hot --to " + good);
+        assertThat(run(1, "revert /busy --yes --except /busy/hot --to " + good)).contains("Partly reverted");
+        assertThat(List.of(get("/busy/49"), get("/busy/hot"))).containsExactly("good", "fourth");
+    }
+
+    @Test
+    void aVersionNeverGoesBack() {
+        long first = put("/epoch", "0");
+        IntStream.rangeClosed(1, 7).forEach(epoch -> put("/epoch", "" + epoch));
+        run(0, "delete /epoch");
+        run(0, "revert /epoch --undelete --yes");
+
+        run(1, "set -v 0 /epoch deposed");
+        run(0, "set -v 7 /epoch owner");
+
+        run(0, "delete /epoch");
+        put("/epoch", "created again");
+        run(0, "revert /epoch --yes --to " + first);
+        assertThat(client.raw().exists("/epoch").block(SOON).version()).isEqualTo(9);
+    }
+
+    @Test
+    void thePreviewWarnsOfQueuesAndCounters() {
+        long then = put("/recipes/counter", "5");
+        put("/recipes/counter", "12");
+        SharedQueue.of("/recipes/queue", String.class).put(client, "job").block(SOON);
+
+        assertThat(run(0, "revert /recipes --dry-run --to " + then))
+                .contains("1 in /recipes/queue/ready", "lowers the number in /recipes/counter");
+    }
+
+    @Test
+    void aRevertSucceedsIfBothStatesFitTheQuota() throws IOException {
+        put("/quota/a", "x".repeat(900));
+        long good = put("/quota/b", "");
+        put("/quota/a", "");
+        put("/quota/b", "x".repeat(900));
+        peer.operator()
+                .admin()
+                .setQuota("/quota", new QuotaLimits(null, null, null, 1_000L))
+                .block(SOON);
+
+        run(0, "revert /quota --yes --to " + good);
+    }
+
+    @Test
+    void aPurgedPartCanBeLeftOut() throws IOException {
+        put("/purged/secret/key", "hunter2");
+        long good = put("/purged/other", "good");
+        run(0, "delete -r /purged");
+        peer.operator().admin().purge("/purged/secret").block(SOON);
+
+        assertThat(run(1, "revert /purged --yes --to " + good)).contains("--partial");
+        assertThat(run(1, "revert /purged --yes --partial --to " + good)).doesNotContain("secret");
+        assertThat(peer.children("/purged")).containsExactly("other");
+    }
+
+    @Test
+    void closingASubtreeClosesTheChildrenThatWereDeletedEarlier() {
+        long then = put("/closed/deep/child", "secret");
+        run(0, "delete -r /closed/deep");
+        run(0, "--auth=anna:secret setacl -R /closed auth::cdrwa");
+
+        for (String read : List.of("get --at " + then, "export --at " + then, "history", "history --timeline")) {
+            assertThat(cli.run((read + " /closed/deep/child").split(" ", -1)).out())
+                    .as(read)
+                    .doesNotContain("secret", "znode deleted");
+        }
+        assertThat(run(0, "--auth=anna:secret export --at " + then + " /closed/deep/child"))
+                .contains("secret");
+    }
+
+    @Test
+    void bulkWritesFitALowRequestLimit() {
+        List<Acl> acl = Stream.concat(
+                        Stream.of(Acl.OPEN),
+                        IntStream.range(0, 20).mapToObj(i -> new Acl(Acl.READ, new Identity("ip", "10.0.0." + i))))
+                .toList();
+        put("/bulk", "");
+        Flux.range(0, 100)
+                .flatMap(i -> client.raw()
+                        .create("/bulk/" + "\u4e16".repeat(100) + i, new byte[300], CreateMode.PERSISTENT, acl))
+                .blockLast(SOON);
+        String export = cli.run("export", "--acl", "/bulk").out();
+
+        run(0, "cp -r --acl /bulk /copied");
+        assertThat(cli.withInput(export, "import", "--into", "/imported", "-").code())
+                .isZero();
+        run(0, "delete -r /bulk");
+        assertThat(run(0, "revert /bulk --undelete --yes")).doesNotContain("atomic");
+
+        assertThat(List.of("/bulk", "/copied", "/imported"))
+                .allSatisfy(top -> assertThat(peer.children(top)).hasSize(100));
+    }
+}
