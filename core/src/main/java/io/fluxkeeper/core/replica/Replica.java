@@ -55,6 +55,7 @@ import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.undo.UndoReach;
 import io.fluxkeeper.core.watch.WatchOutput;
 import io.fluxkeeper.core.watch.Watches;
 import io.fluxkeeper.core.znode.Identity;
@@ -74,6 +75,9 @@ public final class Replica {
      * occupy.
      */
     private static final int UNSENT_STALL_MILLIS = 2_000;
+
+    /** How often the reach of the undo log is measured, which visits some thousand labels. */
+    private static final int UNDO_REACH_MILLIS = 2_000;
 
     private final ReplicaContext context;
     private final DurabilityGate gate;
@@ -96,6 +100,7 @@ public final class Replica {
     private final MembershipProcessor members;
     private final Checkpointer checkpointer;
     private final RewriteProcessor rewrites;
+    private final ErasureProcessor erasure;
     private final Applier applier;
     private final StallEvictor evictor;
     private final ClientRedirector redirector;
@@ -118,6 +123,7 @@ public final class Replica {
     private long heldBackBatch;
     private boolean storeBehind;
     private boolean diskLow;
+    private UndoReach undoReach = UndoReach.NONE;
 
     /**
      * @param state the loaded state; {@code broadcast} must have been created with this state's applied zxid
@@ -199,6 +205,7 @@ public final class Replica {
         evictor = new StallEvictor(context, attachments, watches);
         SpaceReclaimer reclaimer = new SpaceReclaimer(context, sequencer);
         rewrites = new RewriteProcessor(context, checkpointer, reclaimer, gate::hasLinks, () -> effects);
+        erasure = new ErasureProcessor(context, checkpointer, gate, () -> effects);
         processors = List.of(
                 values,
                 repair,
@@ -219,6 +226,7 @@ public final class Replica {
                 reclaimer,
                 new UndoPurger(context, reclaimer, changeLogReads),
                 rewrites,
+                erasure,
                 evictor,
                 redirector);
     }
@@ -282,6 +290,16 @@ public final class Replica {
     /** The number of sessions that have expired since this peer started. */
     public long sessionsExpired() {
         return sessions.expired();
+    }
+
+    /** Whether this peer's files may still hold purged data. */
+    public boolean isErasurePending() {
+        return erasure.isPending();
+    }
+
+    /** How well the undo log covered the tree within the last few seconds. */
+    public UndoReach undoReach() {
+        return undoReach;
     }
 
     /** The number of paths that exceed their soft quota. */
@@ -452,6 +470,10 @@ public final class Replica {
         sequencer.tick();
         processors.forEach(ReplicaProcessor::tick);
         watches.tick(context.tick);
+        if (context.tick % context.ticksOf(UNDO_REACH_MILLIS) == 0 && !context.loadingSnapshot) {
+            boolean diskFull = context.isLeading() && !context.broadcast.hasDiskSpace();
+            undoReach = UndoReach.of(context.state.undo(), context.state.tree(), diskFull, context.nowMillis);
+        }
         versions.tick(sequencer);
     }
 
@@ -729,6 +751,11 @@ public final class Replica {
             } else {
                 rewrites.onProgress(progress);
             }
+        }
+
+        @Override
+        public void onErasureStep(ReplicaInput.ErasureStep input) {
+            erasure.onStep(input.status());
         }
 
         @Override

@@ -14,7 +14,7 @@ final class PrintedCommand {
 
     /** Returns the command that previews a revert, followed by further options. */
     static String revert(CommandEnvironment environment, ZnodePath path, PointInTime to, List<String> options) {
-        return revert(environment, path, List.of("--to", PastPoint.text(to)), options);
+        return revert(environment, path, List.of("--to", PastPoint.argument(to)), options);
     }
 
     /** @param target the options that say what to revert */
@@ -24,8 +24,10 @@ final class PrintedCommand {
             words.add("fluxkeeper");
             words.addAll(environment.root().contextChoice().wordsWithoutPassword());
         }
+
         words.addAll(List.of("revert", path.value()));
         words.addAll(target);
+
         words.addAll(options);
         return words.stream().map(PrintedCommand::quote).collect(Collectors.joining(" "));
     }

@@ -20,7 +20,7 @@ final class Timeline {
                         " ",
                         event.deletion()
                                 ? options(Deletion.of(event))
-                                : List.of("--to", PastPoint.text(event.before()))))));
+                                : List.of("--to", PastPoint.argument(event.before()))))));
         return OutputFormat.table(rows);
     }
 
