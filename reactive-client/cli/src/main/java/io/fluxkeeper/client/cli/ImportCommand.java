@@ -9,9 +9,12 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.TransactionPacker;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclFormat;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.file.FileErrors;
 import java.io.IOException;
@@ -104,16 +107,15 @@ final class ImportCommand extends ServiceCommand {
 
     /** Decides for each line whether it starts a new transaction. */
     private static final class Batching implements Predicate<ImportedLine> {
-        private int lines;
-        private long bytes;
+        private final TransactionPacker packer = new TransactionPacker(BATCH_LINES_MAX, BATCH_BYTES_MAX);
         private boolean afterRoot;
 
         @Override
         public boolean test(ImportedLine next) {
-            long size = next.path.length() + (next.data == null ? 0L : next.data.length);
-            boolean begins = afterRoot || next.isRoot() || lines == BATCH_LINES_MAX || bytes + size > BATCH_BYTES_MAX;
-            lines = begins ? 1 : lines + 1;
-            bytes = begins ? size : bytes + size;
+            boolean begins =
+                    packer.add(List.of(new Operation.Create(next.path, next.data, CreateMode.PERSISTENT, next.acl)))
+                            || afterRoot
+                            || next.isRoot();
             afterRoot = next.isRoot();
             return begins;
         }
@@ -255,11 +257,19 @@ final class ImportCommand extends ServiceCommand {
      * offending one.
      */
     private Flux<Integer> write(FluxkeeperClient client, List<ImportedLine> batch) {
-        Flux<Integer> oneByOne =
-                Flux.fromIterable(batch).concatMap(znode -> write(client, znode).thenReturn(1));
-        if (batch.size() == 1) {
-            return oneByOne;
-        }
+        return Flux.defer(() -> {
+            AtomicInteger done = new AtomicInteger();
+            Flux<Integer> oneByOne = Flux.defer(() -> Flux.fromIterable(batch).skip(done.get()))
+                    .concatMap(znode -> write(client, znode).thenReturn(1));
+            return batch.size() == 1
+                    ? oneByOne
+                    : SplitWrites.send(batch, part -> writeTogether(client, part))
+                            .doOnNext(done::addAndGet)
+                            .onErrorResume(RefusedException.class, refused -> oneByOne);
+        });
+    }
+
+    private Mono<Integer> writeTogether(FluxkeeperClient client, List<ImportedLine> batch) {
         return Flux.fromIterable(batch)
                 .flatMapSequential(znode -> isToBeReplaced(client, znode).map(existing -> Map.entry(znode, existing)))
                 .reduceWith(
@@ -268,9 +278,7 @@ final class ImportCommand extends ServiceCommand {
                                 ? replace(multi, line.getKey())
                                 : multi.create(line.getKey().spec()))
                 .flatMap(MultiBuilder::run)
-                .thenReturn(batch.size())
-                .flux()
-                .onErrorResume(RefusedException.class, refused -> oneByOne);
+                .thenReturn(batch.size());
     }
 
     private Mono<Boolean> isToBeReplaced(FluxkeeperClient client, ImportedLine znode) {

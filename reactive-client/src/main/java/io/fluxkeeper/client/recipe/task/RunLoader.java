@@ -11,6 +11,7 @@ import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.Claim;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;
@@ -93,14 +94,17 @@ final class RunLoader {
                 .zipWith(run.stateZnodes().next())
                 .flatMapMany(read -> additions(Integer.parseInt(read.getT1().text()), read.getT2(), pages));
         Flux<?> loading = Batches.of(additions, Addition::operations)
-                .concatMap(batch -> loader.fence()
-                        .run(multi -> {
-                            batch.forEach(addition -> multi.addAll(addition.operations()));
-                            return multi.set(
-                                    position,
-                                    Integer.toString(batch.get(batch.size() - 1).task() + 1));
-                        })
-                        .retryWhen(QuotaWait.of("adding the tasks of " + layout.run())))
+                .concatMap(all -> SplitWrites.send(
+                        all,
+                        batch -> loader.fence()
+                                .run(multi -> {
+                                    batch.forEach(addition -> multi.addAll(addition.operations()));
+                                    return multi.set(
+                                            position,
+                                            Integer.toString(
+                                                    batch.get(batch.size() - 1).task() + 1));
+                                })
+                                .retryWhen(QuotaWait.of("adding the tasks of " + layout.run()))))
                 .retryWhen(RetryPolicy.of("adding the tasks of " + layout.run()));
         return loader.run(() -> loading, null).then(loader.done()).onErrorComplete(LeaseLostException.class);
     }

@@ -10,6 +10,7 @@ import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Map;
@@ -45,9 +46,11 @@ record RunSummary(Run run) {
                         read -> Flux.range(0, run.plan().pages()).map(page -> state(page, read.getT1(), read.getT2())));
         // A run that is being deleted also has an empty queue.
         return Batches.of(states.concatWithValues(Batches.create(run.layout().over(), null)))
-                .concatMap(batch -> fence.run(multi -> multi.check(run.layout().plan(), Operation.ANY_VERSION)
-                        .check(run.queue().ready().value(), Operation.ANY_VERSION)
-                        .addAll(batch)))
+                .concatMap(all -> SplitWrites.send(
+                        all,
+                        batch -> fence.run(multi -> multi.check(run.layout().plan(), Operation.ANY_VERSION)
+                                .check(run.queue().ready().value(), Operation.ANY_VERSION)
+                                .addAll(batch))))
                 .then();
     }
 

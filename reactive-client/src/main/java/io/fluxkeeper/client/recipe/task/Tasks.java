@@ -17,6 +17,7 @@ import io.fluxkeeper.client.recipe.support.Plan;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.RetryRules;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -193,7 +194,7 @@ public final class Tasks<I, R> {
         return Flux.just(layout.inputs(plan.id()), layout.states(), layout.results())
                 .concatMap(path -> Directories.ensure(client, ZnodePath.of(path)))
                 .thenMany(Batches.of(pages))
-                .flatMap(client.raw()::multi, WRITES_AT_ONCE)
+                .flatMap(batch -> SplitWrites.send(batch, client.raw()::multi), WRITES_AT_ONCE)
                 .then(names(client, layout.states()))
                 .flatMap(existing -> {
                     MultiBuilder multi =
