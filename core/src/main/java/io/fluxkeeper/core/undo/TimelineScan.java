@@ -32,6 +32,10 @@ public final class TimelineScan implements UndoScan {
     /** The reply has this many of the latest deletions, as many of the largest, and the same for changes. */
     private static final int EVENTS_MAX = 25;
 
+    /** A dropped record within this many of an event's average steps may have been part of it. */
+    private static final int STEPS_MAX = 10;
+
+    private static final long PACE_MILLIS_MIN = 10;
     private static final int UNDECIDED_MAX = 16_384;
     private static final int CLOSED_BYTES_MAX = 1 << 20;
     private static final int CLOSED_ENTRY_BYTES = 100;
@@ -255,6 +259,12 @@ public final class TimelineScan implements UndoScan {
 
     private Stream<PastEvent> select(Bursts bursts, boolean deletion) {
         TreeMap<Long, Long> losses = losses(bursts);
+        TreeMap<Long, Long> fronts = new TreeMap<>();
+        Gaps.forEach(log, Lifetime.FLEETING, (label, lost) -> {
+            if (lost.zxid() > 0 && labels.test(label)) {
+                fronts.put(lost.zxid(), lost.timeMillis());
+            }
+        });
         List<Bursts.Span> all = bursts.events();
         Stream<Bursts.Span> largest = all.stream()
                 .sorted(Comparator.comparingInt(Bursts.Span::missing)
@@ -275,20 +285,37 @@ public final class TimelineScan implements UndoScan {
                             span.count(),
                             span.missing(),
                             span.root(),
-                            loss != null && first.timeMillis() - loss.getValue() <= Bursts.PAUSE_MILLIS);
+                            loss != null && first.timeMillis() - loss.getValue() <= Bursts.PAUSE_MILLIS
+                                    || adjoins(span, fronts));
                 });
+    }
+
+    /** A tier's last dropped record may be of any subtree, so it counts only if it would continue the event at the event's own pace. */
+    private static boolean adjoins(Bursts.Span event, TreeMap<Long, Long> fronts) {
+        Map.Entry<Long, Long> front = fronts.floorEntry(event.last().zxid());
+        if (front == null) {
+            return false;
+        }
+        Moment first = event.first();
+        long millis = first.timeMillis() - front.getValue();
+        long stride = 1 + (event.last().zxid() - first.zxid()) / event.count();
+        long pace = PACE_MILLIS_MIN + (event.last().timeMillis() - first.timeMillis()) / event.count();
+        return millis <= Bursts.PAUSE_MILLIS
+                && (first.zxid() - front.getKey() <= STEPS_MAX * stride || millis <= STEPS_MAX * pace);
     }
 
     /** The times of the transactions up to which records of the subtree may be missing, by zxid. */
     private TreeMap<Long, Long> losses(Bursts bursts) {
         TreeMap<Long, Long> losses = new TreeMap<>();
         Consumer<Moment> add = lost -> losses.put(lost.zxid(), lost.timeMillis());
-        Gaps.forEach(log, Lifetime.FLEETING, (label, lost) -> {
-            if (lost.zxid() > 0 && labels.test(label)) {
-                add.accept(lost);
-            }
-        });
         Horizons horizons = log.horizons;
+        if (horizons != null) {
+            horizons.forEach((label, lost) -> {
+                if (labels.test(label)) {
+                    add.accept(lost);
+                }
+            });
+        }
         if (horizons != null && horizons.all().zxid() >= horizons.steadyFrom().zxid()) {
             add.accept(horizons.all());
         }

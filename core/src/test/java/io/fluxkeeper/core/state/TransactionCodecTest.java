@@ -49,6 +49,7 @@ class TransactionCodecTest {
             new RecipeOperation.Finish(A, "b", ZXID, Disposition.FAIL, 0L, 0L, "c"),
             new RecipeOperation.Leave(A, ZXID, List.of(new ClaimId("b", new Zxid(10)))),
             new RecipeOperation.Sequence(A, 7),
+            new RecipeOperation.Versions(A, 7, 2),
             new RecipeOperation.Purge(A),
             new RecipeOperation.Add(A, -2L),
             new RecipeOperation.Put(A, new byte[] {7}));
@@ -176,7 +177,7 @@ class TransactionCodecTest {
         assertBytes(
                 new Transaction.Write(STAMP, 7, true, RECIPES, List.of(Identity.ANYONE)),
                 "01",
-                "0000020000000005 0000000000000008 0000000000000003 0000000000000007 01 0000000c"
+                "0000020000000005 0000000000000008 0000000000000003 0000000000000007 01 0000000d"
                         + "0a 00000002 2f61 02 00000003 00000005 00000001 07" + "0b 00000002 2f61 0000000000000009"
                         + "0c 00000002 2f61 0000000000000009"
                         + "0d 00000002 2f61 00000001 07 00000002 0000000000000003 00000004"
@@ -184,7 +185,8 @@ class TransactionCodecTest {
                         + "0f 00000002 2f61 00000001 62 0000000000000009 01 0000000000000002 0000000000000003 ffffffff"
                         + "0f 00000002 2f61 00000001 62 0000000000000009 02 0000000000000000 0000000000000000 00000001 63"
                         + "10 00000002 2f61 0000000000000009 00000001 00000001 62 000000000000000a"
-                        + "13 00000002 2f61 00000007 14 00000002 2f61" + "11 00000002 2f61 fffffffffffffffe"
+                        + "13 00000002 2f61 00000007 16 00000002 2f61 00000007 00000002 14 00000002 2f61"
+                        + "11 00000002 2f61 fffffffffffffffe"
                         + "12 00000002 2f61 00000001 07");
     }
 

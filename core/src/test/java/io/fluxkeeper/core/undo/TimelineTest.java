@@ -102,6 +102,17 @@ class TimelineTest {
     }
 
     @Test
+    void whatABusyNeighbourHasJustLostDoesNotTruncateADeletion() {
+        peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 256 << 10);
+        fill("/app/n", 100, "x".repeat(400));
+        fill("/busy/n", 900, "x".repeat(400));
+        delete("/busy/n", 900, 1, 1);
+        peer.delete("/app");
+
+        assertThat(deletions(Identity.SUPER)).singleElement().matches(event -> !event.truncated());
+    }
+
+    @Test
     void aStrangerLearnsNothingBelowAClosedDirectoryEvenIfItsRecordsAreGone() {
         peer.put("/app/open", "x");
         peer.put("/app/closed/secret", "x");

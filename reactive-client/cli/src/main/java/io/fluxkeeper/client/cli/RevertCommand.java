@@ -9,6 +9,7 @@ import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PlannedRevert;
+import io.fluxkeeper.client.past.RevertWriter;
 import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -236,22 +237,38 @@ final class RevertCommand extends ServiceCommand {
         if (undelete) {
             return;
         }
-        Zxid zxid = revert.at().zxid();
-        long millis = Objects.requireNonNullElse(revert.at().timeMillis(), 0L);
-        service
-                .awaitEnd(service.forReads().timeline(path.value()).onErrorReturn(FluxkeeperException.class, List.of()))
-                .stream()
-                .filter(event -> event.root()
-                        && (zxid == null
-                                ? event.timeMillis() <= millis && millis < event.endMillis()
-                                : !event.first().isAfter(zxid) && !zxid.isAfter(event.last())
-                                        || event.truncated() && event.before().equals(revert.at())))
-                .forEach(
-                        event -> environment()
+        FluxkeeperClient client = service.forReads();
+        PointInTime at = revert.at();
+        Zxid zxid = at.zxid();
+        Mono<String> lost = zxid == null
+                ? Mono.empty()
+                : client.asOf(RevertWriter.before(zxid))
+                        .entries(path.value(), PastEntries.ALL_LEVELS, false)
+                        .count()
+                        .map(before -> before - revert.steps().size())
+                        .filter(deleted -> deleted > 0 && revert.leftOut().isEmpty())
+                        .map(deleted -> "transaction " + zxid + " deleted " + OutputFormat.znodes(deleted))
+                        .onErrorComplete(RefusedException.class); // the path or its past may begin at that very point
+        Mono<String> warning = client.timeline(path.value())
+                .filter(events -> events.stream().anyMatch(event -> event.root() && isAmid(event, at)))
+                .flatMap(amid -> lost.defaultIfEmpty("a deletion had already removed znodes"))
+                .onErrorResume(FluxkeeperException.class, noTimeline -> lost);
+        service.awaitEnd(warning.singleOptional())
+                .ifPresent(
+                        what -> environment()
                                 .console()
                                 .printError(
-                                        "WARNING: that point lies within a deletion (" + Timeline.describe(event)
-                                                + "), whose first part this revert does not restore. To undo the whole deletion, use --undelete instead of --to"));
+                                        "WARNING: " + what + " in " + path
+                                                + ", which this revert does not restore. To undo the whole deletion, use --undelete instead of --to"));
+    }
+
+    private static boolean isAmid(PastEvent event, PointInTime at) {
+        Zxid zxid = at.zxid();
+        long millis = Objects.requireNonNullElse(at.timeMillis(), 0L);
+        return zxid == null
+                ? event.timeMillis() <= millis && millis < event.endMillis()
+                : !event.first().isAfter(zxid) && !zxid.isAfter(event.last())
+                        || event.truncated() && event.before().equals(at);
     }
 
     private int exitCode(Revert revert) {

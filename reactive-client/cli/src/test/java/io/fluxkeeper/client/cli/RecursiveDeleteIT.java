@@ -41,6 +41,9 @@ class RecursiveDeleteIT {
                         request -> new ServerReply.Existence(AT, tree.contains(request.path()) ? STAT : null))
                 .on(ClientRequest.Multi.class, this::apply)
                 .on(
+                        ClientRequest.GetPast.class,
+                        request -> ServerReply.Refused.of(AT, ErrorCode.UNIMPLEMENTED, "not by this version"))
+                .on(
                         ClientRequest.DeleteSubtree.class,
                         request -> ServerReply.Refused.of(AT, ErrorCode.UNIMPLEMENTED, "not by this version"));
     }

@@ -293,7 +293,7 @@ class UndoCommandsTest {
 
         assertThat(ok("revert", "/gone", "--to", Long.toString(last.value() - 1), "--dry-run")
                         .err())
-                .contains("within a deletion (2101 znodes deleted", "--undelete");
+                .contains("deleted 1000 znodes", "--undelete");
         fails(1, "--undelete", "revert", "/gone", "--to", Long.toString(last.value()));
         fails(1, "found no deletion", "revert", "/never", "--undelete");
         fails(2, "exactly one of", "revert", "/gone");

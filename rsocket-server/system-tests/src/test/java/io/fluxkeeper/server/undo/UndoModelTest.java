@@ -89,9 +89,9 @@ class UndoModelTest {
     void anAccidentOfAnySizeIsUndoneExactlyInAFullLogBesideBusyNeighbours() {
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble()) {
             FluxkeeperClient client = peer.lastingClient();
-            client.admin().changeSettings(Map.of("undoBytesMax", 8L << 20)).block(SOON);
+            client.admin().changeSettings(Map.of("undoBytesMax", 16L << 20)).block(SOON);
             Zxid start = client.lastSeen();
-            churn(client, 200);
+            churn(client, 320);
             assertThat(client.pastReach("/busy").block(SOON).zxid())
                     .as("the log is full")
                     .isGreaterThan(start);
