@@ -111,7 +111,7 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
         }
         return LocalPast.bounded(
                         deletion == null
-                                ? PlannedRevert.to(past.pages(path), query.pointInTime("at"), options, MEMORY)
+                                ? PlannedRevert.to(past.pages(path), PastPage.pointInTime(query, "at"), options, MEMORY)
                                 : PlannedRevert.undelete(
                                         past.pages(path),
                                         AdminRequestException.validated(() -> Deletion.parse(deletion)),
