@@ -174,6 +174,9 @@ final class RevertCommand extends ServiceCommand {
         if (revert.transactions() == 0) {
             return answer.dryRun ? Cli.OK : exitCode(revert);
         }
+        if (MistakenTime.stops(service, console, path, to, revert, answer.yes)) {
+            return Cli.USAGE;
+        }
         if (answer.dryRun) {
             printConfirmCommand(revert, "to apply this plan");
             return Cli.OK;
