@@ -9,6 +9,9 @@ import * as timeline from "./timeline.js";
 import * as undo from "./undo.js";
 import { describePoint, duration, pointBefore, time } from "./units.js";
 
+/** In place of a point, the URL may have the zxids of a deletion. */
+const DELETION = /^(\d+:\d+)-\d+:\d+$/;
+
 let shown = { path: "/", at: null };
 let reach = null; // how far back the shown path reaches, or null if that is unknown
 let clockAhead = 0; // how far the peer's clock is ahead of the browser's, in milliseconds
@@ -39,7 +42,7 @@ export async function show(path, at) {
   $("past-point").hidden = true;
   revert.clear();
   reach = null;
-  timeline.show(wanted.path, !wanted.at);
+  timeline.show(wanted.path, !wanted.at || DELETION.test(wanted.at));
   try {
     const first = await get("past", { path: wanted.path });
     if (shown !== wanted) {
@@ -81,7 +84,7 @@ function showReach() {
 
 async function showPoint(wanted) {
   const { path } = wanted;
-  const [deletion, first] = /^(\d+:\d+)-\d+:\d+$/.exec(wanted.at) ?? [];
+  const [deletion, first] = DELETION.exec(wanted.at) ?? [];
   const point = deletion ? pointBefore(first) : wanted.at;
   const action = deletion ? `the deletion ${deletion} in ${path}` : `${path} to ${describePoint(point)}`;
   // The peer turns a time after the last transaction into a zxid, so that all later requests see the same state.

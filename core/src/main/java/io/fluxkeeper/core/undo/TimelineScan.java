@@ -68,6 +68,9 @@ public final class TimelineScan implements UndoScan {
     /** The last transaction that the first pass has covered. */
     private long newest;
 
+    /** The latest creation of the subtree's root that a record shows. No event that follows it can have begun before it. */
+    private long rootCreated;
+
     private record Incarnation(int pathHash, long czxid) {}
 
     private record Undecided(Bursts.Span delete, boolean readable) {}
@@ -183,6 +186,8 @@ public final class TimelineScan implements UndoScan {
 
     private void count(UndoRecords record, Znode znode, boolean wasReadable) {
         Moment at = record.replaced();
+        rootCreated =
+                record.path().equals(top) ? Math.max(rootCreated, znode.czxid().value()) : rootCreated;
         Znode now = tree.get(record.path());
         boolean readable = wasReadable && (now == null || reader.may(Acl.READ, now));
         boolean directory = readable && znode.creates() != 0;
@@ -275,7 +280,7 @@ public final class TimelineScan implements UndoScan {
                 .distinct()
                 .map(span -> {
                     Moment first = span.first();
-                    Map.Entry<Long, Long> loss = losses.floorEntry(span.last().zxid());
+                    Map.Entry<Long, Long> loss = lossBefore(span, losses);
                     return new PastEvent(
                             deletion,
                             new Zxid(first.zxid()),
@@ -290,9 +295,14 @@ public final class TimelineScan implements UndoScan {
                 });
     }
 
+    private Map.@Nullable Entry<Long, Long> lossBefore(Bursts.Span event, TreeMap<Long, Long> losses) {
+        return losses.tailMap(event.first().zxid() > rootCreated ? rootCreated : 0, true)
+                .floorEntry(event.last().zxid());
+    }
+
     /** A tier's last dropped record may be of any subtree, so it counts only if it would continue the event at the event's own pace. */
-    private static boolean adjoins(Bursts.Span event, TreeMap<Long, Long> fronts) {
-        Map.Entry<Long, Long> front = fronts.floorEntry(event.last().zxid());
+    private boolean adjoins(Bursts.Span event, TreeMap<Long, Long> fronts) {
+        Map.Entry<Long, Long> front = lossBefore(event, fronts);
         if (front == null) {
             return false;
         }
