@@ -14,7 +14,6 @@ import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -305,7 +304,7 @@ public final class PastScan implements UndoScan {
                 .limit(GAPS_MAX + 1)
                 .sorted()
                 .toList();
-        Instant whole = restorePoint();
+
         return new ServerReply.Past(
                 page.zxid(),
                 page.at(),
@@ -314,7 +313,7 @@ public final class PastScan implements UndoScan {
                 page.reach(),
                 page.missing(),
                 paths.isEmpty() ? null : paths.size() > GAPS_MAX ? List.of(request.path()) : paths,
-                whole == null ? null : whole.toEpochMilli(),
+                restorePoint(),
                 null,
                 null);
     }
@@ -350,12 +349,12 @@ public final class PastScan implements UndoScan {
     }
 
     /** The latest restore point before the requested time at which the subtree is whole; null if there is none. */
-    private @Nullable Instant restorePoint() {
+    private @Nullable Long restorePoint() {
         long millis = Objects.requireNonNullElse(cut.point().timeMillis(), cutMillis) - 1;
-        Instant latest = null;
+        Long latest = null;
         for (Lifetime period : Lifetime.periodic()) {
             if (period.pointUpTo(millis) >= firstPointOf(period)) {
-                latest = Instant.ofEpochMilli(period.pointUpTo(millis));
+                latest = period.pointUpTo(millis);
             }
         }
         return latest;
@@ -392,8 +391,7 @@ public final class PastScan implements UndoScan {
         String why = reach.limitedBy() == null
                 ? ""
                 : ", because older versions at or below " + reach.limitedBy() + " were dropped or purged";
-        Instant whole = restorePoint();
-        why += whole == null ? "" : "; it is whole at the restore point " + whole;
+
         return new Refused(
                 applied,
                 ErrorCode.PAST_INCOMPLETE,
@@ -401,7 +399,7 @@ public final class PastScan implements UndoScan {
                 "the past of " + top + " reaches back only to zxid " + reach.zxid() + why,
                 null,
                 reach.timeMillis(),
-                null,
+                restorePoint(),
                 null);
     }
 }

@@ -197,16 +197,20 @@ public record PastPages(
         if (failure instanceof RefusedException rejected && rejected.code() == ErrorCode.PAST_INCOMPLETE) {
             ServerReply.Refused refused = rejected.refused();
             Long earliest = refused.expected();
+            Long whole = refused.actual();
             return earliest == null
                     ? failure
                     : new RefusedException(new ServerReply.Refused(
                             refused.zxid(),
                             refused.code(),
                             refused.path(),
-                            refused.message() + "; the earliest time is " + Instant.ofEpochMilli(earliest),
+                            refused.message() + "; the earliest time is " + Instant.ofEpochMilli(earliest)
+                                    + (whole == null
+                                            ? ""
+                                            : "; it is whole at the restore point " + Instant.ofEpochMilli(whole)),
                             null,
                             earliest,
-                            null,
+                            whole,
                             null));
         }
         return failure;

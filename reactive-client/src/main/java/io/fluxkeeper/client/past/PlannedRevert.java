@@ -7,6 +7,7 @@ import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertPlanner;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -67,7 +68,12 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
                             page.next() == null ? Mono.empty() : addPage(pages, planner, page.at(), page.next()))
                     .last()
                     .publishOn(Schedulers.boundedElastic())
-                    .map(last -> new PlannedRevert(planner.plan(), pages, last.at(), last.zxid(), options.partial()));
+                    .map(last -> new PlannedRevert(
+                            planner.plan(millis -> Instant.ofEpochMilli(millis).toString()),
+                            pages,
+                            last.at(),
+                            last.zxid(),
+                            options.partial()));
         });
     }
 

@@ -12,7 +12,6 @@ import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -22,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,7 +190,7 @@ public final class RevertPlanner {
         leftOut.put(top, "znodes below it may be missing, because the start of the deletion is not kept");
     }
 
-    private void requireComplete() {
+    private void requireComplete(LongFunction<String> timeFormat) {
         if (!incomplete.isEmpty() && !options.partial()) {
             throw failure(
                     ErrorCode.PAST_INCOMPLETE,
@@ -200,7 +200,7 @@ public final class RevertPlanner {
                             + (restorePointMillis == null
                                     ? ""
                                     : "; the subtree is whole at the restore point "
-                                            + Instant.ofEpochMilli(restorePointMillis)));
+                                            + timeFormat.apply(restorePointMillis)));
         }
     }
 
@@ -222,8 +222,8 @@ public final class RevertPlanner {
     }
 
     /** @throws RevertException if a znode cannot be restored */
-    public RevertPlan plan() {
-        requireComplete();
+    public RevertPlan plan(LongFunction<String> timeFormat) {
+        requireComplete(timeFormat);
         if (deletedUpTo != null) {
             dropLaterDeletes(deletedUpTo);
         }
