@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,10 @@ final class Horizons extends SmallRow {
             }
         }
         return latest;
+    }
+
+    void forEach(BiConsumer<String, Moment> visitor) {
+        byLabel.forEach((label, horizon) -> visitor.accept(label, horizon.moment));
     }
 
     int labelCharacters() {
