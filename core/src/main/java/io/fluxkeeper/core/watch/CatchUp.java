@@ -11,6 +11,7 @@ import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -307,7 +308,25 @@ final class CatchUp {
         }
         Change change = block.withoutData();
         PathAcls acls = PathAcls.since(change, tree, log.acls());
-        return subscription.filtered(Visibility.of(change, acls, subscription.aclFilter, subscription.interest));
+        Visibility visibility =
+                subscription.filtered(Visibility.of(change, acls, subscription.aclFilter, subscription.interest));
+        return visibility != Visibility.HIDDEN && subscription.withData && wasClosedFromAbove(change)
+                ? Visibility.RESET
+                : visibility;
+    }
+
+    /** A recursive ACL change misses the znodes that were deleted earlier, so closing an ancestor ends the replay of their data. */
+    private boolean wasClosedFromAbove(Change change) {
+        Stat stat = change.stat();
+        AclFilter filter = subscription.aclFilter;
+        return stat != null
+                && change.type() != ChangeType.DELETED
+                && Ancestry.anyAboveDeleted(
+                        tree,
+                        change.path().value(),
+                        stat.czxid(),
+                        (path, ancestor) -> !filter.allows(ancestor.acl())
+                                && log.acls().hasAllowedSince(change, path, filter::allows));
     }
 
     /**

@@ -124,6 +124,28 @@ class StreamAccessTest {
     }
 
     @Test
+    void closingTheParentEndsTheReplayOfADeletedChild() {
+        scene.creates("/team", "/team/key");
+        scene.sets("/team/key", "secret");
+        scene.deletes("/team/key");
+        setAcl("/team", CLOSED);
+
+        long id = subscribe(new ClientRequest.Watch(
+                ZnodePath.of("/team/key"),
+                WatchScope.SUBTREE,
+                null,
+                null,
+                ChangePosition.after(Zxid.ZERO),
+                null,
+                true,
+                true,
+                null,
+                null));
+
+        assertThat(seen(id)).containsExactly("Reset", "Exact");
+    }
+
+    @Test
     void aclsAboveTheWatchedPathDoNotCount() {
         createClosed("/team");
         scene.creates("/team/public", "/team/public/a");
