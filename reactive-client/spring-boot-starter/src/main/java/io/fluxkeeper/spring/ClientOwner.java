@@ -12,7 +12,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import reactor.core.publisher.Mono;
 
 /**
- * Starts the client, and closes it after all beans that use it have been destroyed. Closing waits at most
+ * Starts the client, and closes it after all beans that use it have been destroyed. Draining and closing each wait at most
  * {@code fluxkeeper.shutdown-timeout}. If Spring closed the client itself, shutdown during an outage would block for
  * the whole request timeout.
  */
@@ -60,6 +60,9 @@ final class ClientOwner implements ApplicationListener<ContextClosedEvent>, Disp
                 LOG.warn("Fluxkeeper did not confirm that the session is closed; the session will expire after its"
                         + " timeout. Either no peer is reachable, or a task that holds a lock did not finish within"
                         + " fluxkeeper.shutdown-timeout"));
-        client.close().timeout(shutdownTimeout, unconfirmed).block();
+        client.recipeHost()
+                .drainAndCancel(shutdownTimeout)
+                .then(client.close().timeout(shutdownTimeout, unconfirmed))
+                .block();
     }
 }

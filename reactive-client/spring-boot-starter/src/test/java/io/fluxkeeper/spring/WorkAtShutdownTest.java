@@ -5,8 +5,11 @@ import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
+import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.spring.leader.Leadership;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -115,5 +118,27 @@ class WorkAtShutdownTest {
 
         assertKeptDuringShutdown(
                 application, application.getBean(Application.class).executor(), "/leaders/shop/default", Runnable::run);
+    }
+
+    @Test
+    void aJobThatOutlastsTheDrainIsStillCleanedUpAndGivenBack() {
+        ConfigurableApplicationContext application = stage.start(Application.class, "fluxkeeper.shutdown-timeout=2s");
+        FluxkeeperClient client = application.getBean(FluxkeeperClient.class);
+        SharedQueue<Integer> queue = SharedQueue.of("/long-jobs", Integer.class);
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> cleaned = new CompletableFuture<>();
+        Mono<Object> job = Work.withCleanup(
+                Mono.never().doFirst(() -> begun.complete(null)), Mono.fromRunnable(() -> cleaned.complete(null)));
+        queue.put(client, 1)
+                .thenMany(queue.process(client, Worker.named("a").grace(PATIENCE), taken -> job))
+                .onErrorComplete()
+                .subscribe();
+        assertThat(begun).succeedsWithin(PATIENCE);
+
+        application.close();
+
+        assertThat(cleaned).isDone();
+        assertThat(queue.consume(stage.client, 1, Mono::just).blockFirst(PATIENCE))
+                .isOne();
     }
 }

@@ -102,6 +102,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     private final SessionEvents events = new SessionEvents();
     private final Sinks.Empty<Void> closed = Sinks.empty();
+    private final Sinks.Empty<Void> drained = Sinks.empty();
     private final Disposable.Swap watchdog = Disposables.swap();
 
     private @Nullable Link link;
@@ -366,10 +367,26 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** Closes the session after all earlier writes, and completes when it is closed. Thread-safe. */
     public Mono<Void> close() {
         return Mono.defer(() -> {
-            Duration waitMax = options.session() ? timeout() : options.sessionTimeout();
-            drainSteps.run(waitMax, () -> closeSteps.run(waitMax, () -> loop.execute(this::beginClose)));
+            drainSteps.run(closeStepMax(), this::endDrain);
             return closed.asMono();
         });
+    }
+
+    @Override
+    public Mono<Void> drainAndCancel(Duration drainMax) {
+        return Mono.defer(() -> {
+            drainSteps.run(closeStepMax(), this::endDrain);
+            return drained.asMono().timeout(drainMax, Mono.fromRunnable(this::endDrain));
+        });
+    }
+
+    private void endDrain() {
+        closeSteps.run(closeStepMax(), () -> loop.execute(this::beginClose));
+        drained.tryEmitEmpty();
+    }
+
+    private Duration closeStepMax() {
+        return options.session() ? timeout() : options.sessionTimeout();
     }
 
     /**

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -23,6 +24,9 @@ public interface RecipeChannel {
 
         /** Registers a step that closing the client awaits before it cancels any work. Disposing of the result unregisters it. */
         Disposable drainBeforeClose(Mono<Void> step);
+
+        /** Begins to close the client. Completes when the drain is over or has been cut short, and the remaining work is cancelled. */
+        Mono<Void> drainAndCancel(Duration drainMax);
     }
 
     /** Called on the client's event loop. */

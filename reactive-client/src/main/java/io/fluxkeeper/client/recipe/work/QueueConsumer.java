@@ -51,8 +51,11 @@ public final class QueueConsumer {
     /** How long work without a time limit can keep the stream from failing. */
     private static final Duration FAILURE_DELAY_MAX = Duration.ofMinutes(5);
 
-    /** How long the client's close waits for running work by default, unless the session timeout is short. */
-    private static final Duration CLOSE_GRACE = Duration.ofSeconds(5);
+    /** How long the client's close waits for running work by default, unless the session timeout is short. Callers often allow 5 s. */
+    private static final Duration CLOSE_GRACE = Duration.ofSeconds(3);
+
+    /** Delays the failure of a consumer that starts on a closed client. Otherwise {@code retry()} would spin on the closing thread. */
+    private static final Duration CLOSED_DELAY = Duration.ofMillis(100);
 
     /** A job that runs this long counts only towards {@link ConsumerSpec#concurrencyMax}. */
     private static final Duration SLOW_JOB = Duration.ofSeconds(2);
@@ -78,6 +81,7 @@ public final class QueueConsumer {
 
     private volatile boolean stopped;
     private volatile boolean closing;
+    private volatile boolean startedAfterClose;
 
     public QueueConsumer(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules) {
         this.client = client;
@@ -89,14 +93,12 @@ public final class QueueConsumer {
 
     /** Passes each claim to the handler, and releases the claim if the handler has not ended it. Subscribe once. */
     public <R> Flux<R> run(Function<Claim, Publisher<R>> handler) {
-        Mono<R> closed = Mono.defer(
-                () -> closing ? client.sessionEvents().then(Mono.error(ClientClosedException::new)) : Mono.empty());
         return claims().flatMap(
                         claim -> handle(claim, handler)
                                 .concatWith(Mono.defer(() -> pause).then(Mono.empty())),
                         spec.concurrencyMax())
                 .concatWith(Mono.fromSupplier(failure::get).flatMap(Mono::error))
-                .concatWith(closed)
+                .concatWith(Mono.defer(this::failIfClosing))
                 .doFirst(this::open)
                 .doFinally(end -> whenRunning(Claim::ended).subscribe(null, null, resources::dispose));
     }
@@ -107,9 +109,15 @@ public final class QueueConsumer {
             stop();
             return whenRunning(Claim::endedOrExpired).timeout(closeGrace(), Mono.empty());
         })));
+        startedAfterClose = closing;
         resources.add(client.beforeClose(Mono.fromRunnable(this::cancelWork).then(whenRunning(Claim::endedOrExpired))));
         resources.add(RecipeMeters.of(client)
                 .sampleQueue(spec.recipe(), Mono.defer(() -> QueueBacklog.of(client, spec.queue()))));
+    }
+
+    private <R> Mono<R> failIfClosing() {
+        Mono<Long> delay = startedAfterClose ? Mono.delay(CLOSED_DELAY) : Mono.empty();
+        return closing ? client.sessionEvents().then(delay).then(Mono.error(ClientClosedException::new)) : Mono.empty();
     }
 
     private Duration closeGrace() {

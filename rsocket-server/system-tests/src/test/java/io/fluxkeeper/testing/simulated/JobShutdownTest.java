@@ -100,4 +100,38 @@ class JobShutdownTest {
                     .containsExactly(0, 0);
         });
     }
+
+    @Test
+    void aConsumerThatRetriesDoesNotHoldUpTheClose() {
+        simulate((ensemble, client) -> {
+            List<Throwable> failures = new ArrayList<>();
+            var consumer = QUEUE.consume(client, 1, Mono::just)
+                    .doOnError(failures::add)
+                    .retry(1_000)
+                    .subscribe();
+            ensemble.runFor(ofSeconds(1));
+
+            ensemble.await(client.close());
+
+            assertThat(failures.size()).isOne();
+            ensemble.runUntil(() -> failures.size() == 2);
+            consumer.dispose();
+        });
+    }
+
+    @Test
+    void aLongJobLetsTheClientCloseWithinFiveSeconds() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 1));
+            FluxkeeperClient closing = ensemble.start(
+                            "a", options -> options.sessionTimeout(ofSeconds(10)), own -> Mono.never())
+                    .client();
+            QUEUE.consume(closing, 1, n -> job(n, ofMinutes(1)))
+                    .onErrorComplete()
+                    .subscribe();
+            ensemble.runUntil(() -> started.size() == 1);
+
+            ensemble.await(closing.close().timeout(ofSeconds(5)));
+        });
+    }
 }
