@@ -10,6 +10,7 @@ import reactor.core.Exceptions;
 import reactor.core.Scannable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
@@ -49,12 +50,21 @@ public final class FatalErrors {
                 ? handled
                 : handled.onErrorContinue(
                         thrown -> {
-                            if (Exceptions.isJvmFatal(thrown)) {
+                            if (Exceptions.isJvmFatal(thrown) && !isSignalled()) {
                                 fail.accept(ordinary(thrown));
                             }
                             return false;
                         },
                         (thrown, value) -> {});
+    }
+
+    /** Whether Reactor consults the predicate about an inner publisher's failure. It passes that on, and the work may handle it. */
+    private static boolean isSignalled() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(frame -> frame.getClassName().equals(Operators.class.getName()))
+                        .findFirst()
+                        .filter(frame -> frame.getMethodName().equals("onNextInnerError"))
+                        .isPresent());
     }
 
     /** Reports what the subscribers of a sink throw. The sink itself would swallow the error, or throw it at another subscriber's source. */

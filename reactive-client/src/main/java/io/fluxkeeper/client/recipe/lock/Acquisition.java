@@ -72,6 +72,10 @@ final class Acquisition implements Subscription {
         if (held != null && reenter(held)) {
             return;
         }
+        Disposable warning = HeldLocks.warnIfStuck(client, spec);
+        if (warning != null) {
+            waiting.add(warning);
+        }
         Duration longest = spec.timeout();
         if (longest != null) {
             // A try-lock waits for no other contender, but it must not wait for the service indefinitely either.

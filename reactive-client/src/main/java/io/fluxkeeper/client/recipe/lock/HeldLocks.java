@@ -5,20 +5,28 @@ import io.fluxkeeper.client.recipe.support.BlockingContext;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /** The locks under which some work runs, innermost first. The work's Reactor context carries them. */
 record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
+    private static final Logger LOG = LoggerFactory.getLogger(DistributedLock.class);
+    private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
+
     /** Returns the locks of the work that is now subscribing to the wanted lock; null if the subscriber is not part of such work. */
     static @Nullable HeldLocks of(ContextView context, LockSpec wanted) {
         if (context.hasKey(HeldLocks.class)) {
             return context.get(HeldLocks.class);
         }
-        HeldLocks onThread = BlockingContext.current().getOrDefault(HeldLocks.class, null);
+        HeldLocks onThread = onThread();
         if (onThread == null) {
             return null;
         }
@@ -30,6 +38,27 @@ record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
                         : null;
             case UNRELATED -> null;
         };
+    }
+
+    private static @Nullable HeldLocks onThread() {
+        return BlockingContext.current().getOrDefault(HeldLocks.class, null);
+    }
+
+    /**
+     * Warns about a request that waits for the blocking work on this thread, until the result is disposed. It cannot fail, because
+     * nothing tells whether that work also waits for the request, as through a future.
+     */
+    static @Nullable Disposable warnIfStuck(FluxkeeperClient client, LockSpec wanted) {
+        HeldLocks held = onThread();
+        if (held == null || held.conflict(client, wanted) == null) {
+            return null;
+        }
+        return Mono.delay(STUCK_AFTER)
+                .filter(late -> held.conflict(client, wanted) != null)
+                .subscribe(late -> LOG.warn(
+                        "the lock on {} was requested on the thread of the work that still holds it."
+                                + " If that work waits for the request, this is a deadlock: pass the fence on instead",
+                        wanted));
     }
 
     static Context add(Context context, Grant grant, @Nullable HeldLocks outer) {

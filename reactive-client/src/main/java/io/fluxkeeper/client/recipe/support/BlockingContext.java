@@ -24,13 +24,12 @@ public final class BlockingContext {
 
     private static final String RECIPES = "io.fluxkeeper.client.recipe.";
 
-    private static final List<Class<?>> SIGNAL_TYPES = List.of(
-            Subscriber.class,
-            Sinks.Many.class,
-            Sinks.Empty.class,
-            FluxSink.class,
-            MonoSink.class,
-            CompletionStage.class);
+    private static final List<Class<?>> SIGNAL_TYPES =
+            List.of(Subscriber.class, Sinks.Many.class, Sinks.Empty.class, FluxSink.class, MonoSink.class);
+
+    /** The methods of a future that run other callers' callbacks. */
+    private static final Set<String> COMPLETIONS =
+            Set.of("complete", "completeExceptionally", "cancel", "postComplete");
 
     /** How a subscription on the work's thread relates to the work. */
     public enum Caller {
@@ -69,13 +68,27 @@ public final class BlockingContext {
         while (application < frames.size() && isOperator(frames.get(application).getDeclaringClass())) {
             application++;
         }
-        StackWalker.StackFrame entry = frames.get(application - 1);
-        if (entry.getMethodName().startsWith("block") || Iterable.class.isAssignableFrom(entry.getDeclaringClass())) {
+        if (blocks(frames.get(application - 1))) {
             return Caller.BLOCKS;
         }
-        boolean subscribes = !isSignal(entry.getDeclaringClass())
-                && frames.stream().skip(application).noneMatch(frame -> isSignal(frame.getDeclaringClass()));
-        return subscribes ? Caller.SUBSCRIBES : Caller.UNRELATED;
+        return emits(frames.subList(application - 1, frames.size())) ? Caller.UNRELATED : Caller.SUBSCRIBES;
+    }
+
+    private static boolean blocks(StackWalker.StackFrame entry) {
+        return entry.getMethodName().startsWith("block") || Iterable.class.isAssignableFrom(entry.getDeclaringClass());
+    }
+
+    /** Whether the frames, innermost first, deliver a signal. Those of a pipeline for which the work blocks are the work's own. */
+    private static boolean emits(List<StackWalker.StackFrame> frames) {
+        boolean own = false;
+        for (int i = frames.size() - 1; i >= 0; i--) {
+            StackWalker.StackFrame frame = frames.get(i);
+            own = isOperator(frame.getDeclaringClass()) && (own || blocks(frame));
+            if (!own && isSignal(frame)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isOperator(Class<?> type) {
@@ -85,7 +98,10 @@ public final class BlockingContext {
                 || Subscriber.class.isAssignableFrom(type);
     }
 
-    private static boolean isSignal(Class<?> type) {
-        return SIGNAL_TYPES.stream().anyMatch(signal -> signal.isAssignableFrom(type));
+    private static boolean isSignal(StackWalker.StackFrame frame) {
+        Class<?> type = frame.getDeclaringClass();
+        return CompletionStage.class.isAssignableFrom(type)
+                ? COMPLETIONS.contains(frame.getMethodName())
+                : SIGNAL_TYPES.stream().anyMatch(signal -> signal.isAssignableFrom(type));
     }
 }

@@ -24,6 +24,7 @@ import io.fluxkeeper.testing.simulated.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -235,6 +236,23 @@ class WorkTest {
                             .using(client, fence -> work)
                             .blockLast(SOON))
                     .hasCauseInstanceOf(ExceptionInInitializerError.class);
+        }
+    }
+
+    @Test
+    void blockingWorkReentersFromItsOwnCallbacks() {
+        FluxkeeperClient client = SCENE.lastingClient(SOON);
+        DistributedLock lock =
+                DistributedLock.of(LockSpec.exclusive("/callbacks").reentrant());
+        Function<Integer, CompletableFuture<Integer>> nested =
+                n -> lock.using(client, fence -> Mono.just(n)).single().toFuture();
+
+        for (Mono<Integer> work : List.of(
+                Work.blocking(() ->
+                        CompletableFuture.completedFuture(1).thenCompose(nested).get()),
+                Work.blocking(
+                        () -> Flux.range(0, 2).map(n -> nested.apply(n).join()).blockLast()))) {
+            assertThat(lock.using(client, fence -> work).blockLast(SOON)).isOne();
         }
     }
 }

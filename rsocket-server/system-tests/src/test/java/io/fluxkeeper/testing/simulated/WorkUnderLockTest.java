@@ -10,6 +10,7 @@ import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -133,6 +134,41 @@ class WorkUnderLockTest {
             ensemble.await(lease.release());
             writes.forEach(
                     write -> assertThatThrownBy(() -> ensemble.await(write)).isInstanceOf(LeaseLostException.class));
+        });
+    }
+
+    @Test
+    void workCanHandleAnErrorThatIsSignalled() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            Flux<Object> failing = Flux.range(0, 2)
+                    .flatMap(n ->
+                            Mono.error(new NoClassDefFoundError("optional")).hide());
+            FluxkeeperClient client = ensemble.client();
+
+            assertThat(ensemble.await(LOCK.using(client, fence -> failing.onErrorReturn("handled"))
+                            .single()))
+                    .isEqualTo("handled");
+            assertThatThrownBy(() ->
+                            ensemble.await(LOCK.using(client, fence -> failing).then()))
+                    .hasCauseInstanceOf(NoClassDefFoundError.class);
+        });
+    }
+
+    @Test
+    void workThatAwaitsItsOwnLockThroughAFutureIsReported() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.client();
+            Mono<Lease> nested =
+                    Work.blocking(() -> LOCK.acquire(client).toFuture()).flatMap(Mono::fromFuture);
+
+            assertThat(Jobs.logOf(
+                            DistributedLock.class,
+                            () -> ensemble.await(LOCK.using(client, fence -> nested)
+                                    .take(Duration.ofSeconds(20))
+                                    .then())))
+                    .singleElement()
+                    .asString()
+                    .contains("/lock", "deadlock");
         });
     }
 }
