@@ -53,8 +53,11 @@ final class TierShares implements BlockOrder {
         }
     }
 
-    boolean isSpared(UndoBlock block) {
-        return newest.byAge.contains(block);
+    /** @param fleetingMax the weight beyond which a tier of fleeting records is not spared */
+    boolean isSpared(UndoBlock block, long fleetingMax) {
+        return newest.byAge.contains(block)
+                && (block.tier.lifetime != Lifetime.FLEETING
+                        || Objects.requireNonNull(tiers.get(block.tier)).weight <= fleetingMax);
     }
 
     /** Returns null if the oldest block of no tier passes the test. */

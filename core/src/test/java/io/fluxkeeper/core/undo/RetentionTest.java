@@ -104,6 +104,17 @@ class RetentionTest {
     }
 
     @Test
+    void aLargeDeleteOutlastsAnyNumberOfShortJobs() {
+        PointInTime before = fill("/app", 100, MIB);
+        peer.store.timeMillis += 2_000;
+        peer.delete("/app");
+
+        churn(20, 700, MIB);
+
+        assertThat(versions("/app", before)).hasSize(101);
+    }
+
+    @Test
     void aRevertDoesNotEvictItsOwnSource() {
         PointInTime good = fill("/app", 200, MIB);
         fill("/app", 200, MIB);
