@@ -72,9 +72,9 @@ final class Acquisition implements Subscription {
         if (held != null && reenter(held)) {
             return;
         }
-        Disposable warning = HeldLocks.warnIfStuck(client, spec);
-        if (warning != null) {
-            waiting.add(warning);
+        Disposable deadlock = HeldLocks.watchForDeadlock(client, spec, this::fail);
+        if (deadlock != null) {
+            waiting.add(deadlock);
         }
         Duration longest = spec.timeout();
         if (longest != null) {

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,7 @@ record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
         }
         return switch (BlockingContext.caller()) {
             case BLOCKS -> onThread;
-            case SUBSCRIBES ->
+            case SUBSCRIBES, TAKES_FUTURE ->
                 wanted.isReentrant() || wanted.parts().stream().allMatch(lock -> lock.kind() == LockKind.SHARED)
                         ? onThread
                         : null;
@@ -45,20 +46,23 @@ record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
     }
 
     /**
-     * Warns about a request that waits for the blocking work on this thread, until the result is disposed. It cannot fail, because
-     * nothing tells whether that work also waits for the request, as through a future.
+     * Watches a request that waits for the blocking work on this thread, until the result is disposed. If that work goes on and has a
+     * future of the request, the request fails. Any other is only logged, because it may be the work's successor.
      */
-    static @Nullable Disposable warnIfStuck(FluxkeeperClient client, LockSpec wanted) {
+    static @Nullable Disposable watchForDeadlock(
+            FluxkeeperClient client, LockSpec wanted, Consumer<LockReentryException> fail) {
         HeldLocks held = onThread();
         if (held == null || held.conflict(client, wanted) == null) {
             return null;
         }
-        return Mono.delay(STUCK_AFTER)
-                .filter(late -> held.conflict(client, wanted) != null)
-                .subscribe(late -> LOG.warn(
-                        "the lock on {} was requested on the thread of the work that still holds it."
-                                + " If that work waits for the request, this is a deadlock: pass the fence on instead",
-                        wanted));
+        Mono<String> stuck = Mono.delay(STUCK_AFTER).mapNotNull(late -> held.conflict(client, wanted));
+        if (BlockingContext.caller() == BlockingContext.Caller.TAKES_FUTURE) {
+            return stuck.map(LockReentryException::new).subscribe(fail);
+        }
+        return stuck.subscribe(late -> LOG.warn(
+                "the lock on {} was requested on the thread of the work that still holds it."
+                        + " If that work waits for the request, this is a deadlock: pass the fence on instead",
+                wanted));
     }
 
     static Context add(Context context, Grant grant, @Nullable HeldLocks outer) {

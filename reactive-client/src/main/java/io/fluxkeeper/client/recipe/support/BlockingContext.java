@@ -37,6 +37,8 @@ public final class BlockingContext {
         BLOCKS,
         /** The work itself subscribes, and may or may not wait. */
         SUBSCRIBES,
+        /** Like {@link #SUBSCRIBES}, but the work gets a future, for which it probably waits. */
+        TAKES_FUTURE,
         /** The work has only emitted a signal, to which some subscriber reacts. */
         UNRELATED
     }
@@ -71,7 +73,10 @@ public final class BlockingContext {
         if (blocks(frames.get(application - 1))) {
             return Caller.BLOCKS;
         }
-        return emits(frames.subList(application - 1, frames.size())) ? Caller.UNRELATED : Caller.SUBSCRIBES;
+        if (emits(frames.subList(application - 1, frames.size()))) {
+            return Caller.UNRELATED;
+        }
+        return frames.get(application - 1).getMethodName().equals("toFuture") ? Caller.TAKES_FUTURE : Caller.SUBSCRIBES;
     }
 
     private static boolean blocks(StackWalker.StackFrame entry) {

@@ -9,6 +9,7 @@ import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
+import io.fluxkeeper.client.recipe.lock.LockReentryException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import java.time.Duration;
 import java.util.HashSet;
@@ -155,11 +156,24 @@ class WorkUnderLockTest {
     }
 
     @Test
-    void workThatAwaitsItsOwnLockThroughAFutureIsReported() {
+    void workThatAwaitsItsOwnLockThroughAFutureFails() {
         Simulation.peers(1).seed(1).run(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             Mono<Lease> nested =
                     Work.blocking(() -> LOCK.acquire(client).toFuture()).flatMap(Mono::fromFuture);
+
+            assertThatThrownBy(() ->
+                            ensemble.await(LOCK.using(client, fence -> nested).then()))
+                    .isInstanceOf(LockReentryException.class);
+        });
+    }
+
+    @Test
+    void workThatMayAwaitItsOwnLockIsReported() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.client();
+            Mono<Lease> nested =
+                    Work.blocking(() -> LOCK.acquire(client).subscribe()).then(Mono.never());
 
             assertThat(Jobs.logOf(
                             DistributedLock.class,
