@@ -11,6 +11,7 @@ import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.math.BigInteger;
@@ -24,7 +25,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Merges the current znodes with the records that a {@link PastScan} found, in path order, and applies the ACLs. */
+/**
+ * Merges the current znodes with the records that a {@link PastScan} found, in path order, and applies the ACLs.
+ *
+ * @param ancestors the records of the visited path's ancestors, by the length of their paths; updated as the page is built
+ */
 record PastPage(
         ZnodeTree tree,
         ClientRequest.GetPast request,
@@ -32,7 +37,8 @@ record PastPage(
         Cut cut,
         Cut created,
         PastRange range,
-        Gaps gaps) {
+        Gaps gaps,
+        Map<Integer, PathVersions> ancestors) {
     /** The most paths that one page visits, which bounds how long it occupies the replica. */
     private static final int VISITED_MAX = 4_096;
 
@@ -59,6 +65,7 @@ record PastPage(
             path = exists || gaps.isEmpty() ? path : firstUnvisited(path, previous);
             String key = Labels.keyOf(path);
             PathVersions versions = Objects.requireNonNullElseGet(found.remove(key), PathVersions::new);
+            ancestors.put(path.length(), versions);
             Znode now = exists ? tree.get(path) : null;
             long valueBytes = valueBytesOf(versions.first == null ? now : recorded(versions));
             if (visited > 0
@@ -99,7 +106,7 @@ record PastPage(
     }
 
     /** Whether no ancestor of the page's start hides its descendants. The client may have made up that start. */
-    boolean mayContinueBelow(Map<Integer, PathVersions> byLength) {
+    boolean mayContinueBelow() {
         ZnodePath deepest = range.deepestAboveStart();
         if (deepest == null || gaps.isEmpty() || !request.path().contains(deepest)) {
             return true;
@@ -108,10 +115,10 @@ record PastPage(
         for (int end = request.path().value().length(); end > 0; end = start.indexOf('/', end + 1)) {
             String path = start.substring(0, end);
             Znode now = tree.get(path);
-            if (hidesDescendants(path, byLength.getOrDefault(end, new PathVersions()), now)) {
+            if (hidesDescendants(path, ancestors.getOrDefault(end, new PathVersions()), now)) {
                 return false;
             }
-            if (now == null && !byLength.containsKey(end)) {
+            if (now == null && !ancestors.containsKey(end)) {
                 break;
             }
         }
@@ -203,7 +210,10 @@ record PastPage(
         if (then != null && tree.values().isLost(then)) {
             return notKept(path, now);
         }
-        boolean admin = versions.admin && (now == null || reader.may(Acl.ADMIN, now));
+        Znode guard = now == null && request.changed() ? closingAncestor(path.value(), versions) : null;
+        boolean admin = versions.admin
+                && (now == null || reader.may(Acl.ADMIN, now))
+                && (guard == null || reader.may(Acl.ADMIN, guard));
         Znode latest = survivor == null ? versions.last : survivor;
         return new PastEntry(
                 path,
@@ -212,7 +222,7 @@ record PastPage(
                 now == null || !request.changed() ? null : describe(now, null, now.creates(), admin),
                 sameData && request.changed(),
                 admin,
-                survivor != null || latest == null ? null : shown(latest.acl(), admin),
+                survivor != null || latest == null ? null : shown((guard == null ? latest : guard).acl(), admin),
                 then == null || !request.changed()
                         ? null
                         : new PastEntry.Since(
@@ -220,6 +230,17 @@ record PastPage(
                                 Math.max(then.aversion(), versions.highestAversion),
                                 survivor == null ? new Zxid(versions.lastZxid) : null,
                                 now != null && hasIncreased(then, now)));
+    }
+
+    /** Returns the nearest existing ancestor, if both were public when the znode was deleted, and the ancestor was closed later. */
+    private @Nullable Znode closingAncestor(String path, PathVersions versions) {
+        if (versions.last == null || !AccessRules.isWorldReadable(versions.last.acl())) {
+            return null;
+        }
+        String nearest = ZnodeTree.parentOf(Ancestry.firstMissing(tree, path));
+        PathVersions earlier = ancestors.get(nearest.length());
+        Znode ancestor = earlier == null || earlier.publicUpTo < versions.lastZxid ? null : tree.get(nearest);
+        return ancestor == null || AccessRules.isWorldReadable(ancestor.acl()) ? null : ancestor;
     }
 
     private static boolean hasIncreased(Znode then, Znode now) {

@@ -16,6 +16,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,7 +64,7 @@ public final class PastScan implements UndoScan {
     /** The requested znodes were created before this cut. */
     private final Cut created;
 
-    /** Whether the ancestors of the requested path matter; see {@link #isClosedFromAbove}. */
+    /** Whether the ancestors of the requested path matter, because they may have closed it since it was deleted. */
     private final boolean checksAncestors;
 
     private final Predicate<String> scanned;
@@ -97,7 +98,8 @@ public final class PastScan implements UndoScan {
     }
 
     private boolean needsAncestors() {
-        return !reader.isUnrestricted() && !hasSurvived(request.path().value());
+        return (request.changed() || !reader.isUnrestricted())
+                && !hasSurvived(request.path().value());
     }
 
     private boolean hasSurvived(String path) {
@@ -254,8 +256,8 @@ public final class PastScan implements UndoScan {
                     top.value(),
                     "permission denied: an ACL in " + top + " has changed during the read");
         }
-        PastPage builder = new PastPage(tree, request, reader, cut, created, range, gaps);
-        if (!builder.mayContinueBelow(above)) {
+        PastPage builder = new PastPage(tree, request, reader, cut, created, range, gaps, new HashMap<>(above));
+        if (!builder.mayContinueBelow()) {
             return tooOld(applied, reach);
         }
         ServerReply reply = builder.build(found, end, applied, reach, replyBytesMax);

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.PackedAcl;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ final class PathVersions {
     /** Whether the ACL of any record lets the client read. */
     boolean everReadable;
 
+    /** The last transaction before which everybody could read the path; 0 if no record shows that. */
+    long publicUpTo;
+
     private long firstZxid = Long.MAX_VALUE;
     private int highestVersion = -1;
     private Zxid highestMzxid = Zxid.ZERO;
@@ -41,6 +45,9 @@ final class PathVersions {
         readable &= reader.may(Acl.READ, znode);
         admin &= reader.may(Acl.ADMIN, znode);
         everReadable |= reader.may(Acl.READ, znode);
+        if (AccessRules.isWorldReadable(znode.acl())) {
+            publicUpTo = Math.max(publicUpTo, record.replaced().zxid());
+        }
         highestAversion = Math.max(highestAversion, znode.aversion());
         if (znode.version() > highestVersion
                 || znode.version() == highestVersion && znode.mzxid().isAfter(highestMzxid)) {

@@ -227,6 +227,33 @@ class UndoBesideProgramsTest {
     }
 
     @Test
+    void aChildThatItsAncestorHasClosedComesBackClosed() {
+        String anna = "--auth=anna:secret ";
+        for (String form : List.of(" --undelete", "/deep --undelete", " --to THEN", " --undelete --reopen")) {
+            String top = "/shut" + form.length();
+            long then = put(top + "/deep/child", "secret");
+            run(0, "delete -r " + top + "/deep");
+            run(0, anna + "setacl -R " + top + " auth::cdrwa");
+
+            run(0, anna + "revert --yes " + top + form.replace("THEN", "" + then));
+
+            run(0, anna + "get " + top + "/deep/child");
+            run(form.contains("reopen") ? 0 : 1, "get " + top + "/deep/child");
+        }
+    }
+
+    @Test
+    void aChildThatWasOpenBelowAClosedParentComesBackOpen() {
+        long then = put("/ajar/child", "public");
+        run(0, "--auth=anna:secret setacl /ajar auth::cdrwa");
+        run(0, "--auth=anna:secret delete /ajar/child");
+
+        run(0, "--auth=anna:secret revert /ajar --yes --to " + then);
+
+        assertThat(get("/ajar/child")).isEqualTo("public");
+    }
+
+    @Test
     void bulkWritesFitALowRequestLimit() {
         List<Acl> acl = Stream.concat(
                         Stream.of(Acl.OPEN),

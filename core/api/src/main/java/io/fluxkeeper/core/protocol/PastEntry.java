@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param now the current znode, without its data; null if it does not exist, or if changes were not requested
  * @param sameData whether {@code then} and {@code now} both exist and have equal data
  * @param admin whether the client has had the ADMIN permission at this path ever since that time
- * @param lastAcl the ACL that the znode in {@code then} had when it was deleted; null if the znode was open to all by then,
+ * @param lastAcl the ACL that the znode in {@code then} had when it was deleted, or that of an ancestor that has closed it since;
+ *     null if the znode was open to all by then,
  *     or still exists
  * @param since null unless changes were requested and {@code then} is present, and from a peer of release 0.5.0
  */
