@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.undo;
 
+import io.fluxkeeper.core.Zxid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -7,11 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups transactions into the events of a timeline. A pause ends an event. A recursive delete is also told apart from the routine
- * deletes around it, such as those of a draining queue: it either takes large transactions, or is much faster.
+ * Groups transactions into the events of a timeline. A pause ends an event. {@link Routines} tells an accident from
+ * the routine deletes around it.
  */
 final class Bursts {
     static final long PAUSE_MILLIS = 5_000;
+
+    /** A recursive delete waits for a new leader, so that pause may be longer. */
+    private static final long ELECTION_MILLIS = 60_000;
 
     /** Beyond this many spans, the older half is merged or dropped. */
     private static final int SPANS_MAX = 16_384;
@@ -19,11 +23,8 @@ final class Bursts {
     /** A transaction with this many records is no routine. */
     private static final int BULK = 100;
 
-    // Routine consists of at least this many transactions, which are this far apart, and this many times slower than
-    // the rest.
-    private static final int ROUTINE_MIN = 5;
-    private static final long ROUTINE_MILLIS = 20;
-    private static final int ROUTINE_SLOWDOWN = 5;
+    /** Nor is one that large values have filled. */
+    private static final long BULK_BYTES = 4 << 20;
 
     private final TreeMap<Long, Span> spans = new TreeMap<>();
 
@@ -35,10 +36,28 @@ final class Bursts {
      *
      * @param directories whether a deleted znode has ever had children
      * @param reaped whether all are deletes of empty containers, which follow the delete of their children after a while
+     * @param dataBytes the size of the deleted values
+     * @param parent the hash of the parent of the last deleted path
+     * @param created the zxid that created the oldest deleted znode, if all were short-lived leaves; otherwise 0
      */
-    record Span(Moment first, Moment last, int count, int missing, boolean root, boolean directories, boolean reaped) {
+    record Span(
+            Moment first,
+            Moment last,
+            int count,
+            int missing,
+            boolean root,
+            boolean directories,
+            boolean reaped,
+            long dataBytes,
+            int parent,
+            long created) {
         static Span change(Moment at) {
-            return new Span(at, at, 1, 0, false, false, false);
+            return new Span(at, at, 1, 0, false, false, false, 0, 0, 0);
+        }
+
+        /** What to add to this delete once a later one of its path is known, which accounts for the missing znode. */
+        Span superseded() {
+            return new Span(first, last, 0, -missing, root, directories, reaped, 0, parent, created);
         }
 
         Span plus(Span later) {
@@ -49,7 +68,10 @@ final class Bursts {
                     missing + later.missing,
                     root || later.root,
                     directories || later.directories,
-                    reaped && later.reaped);
+                    reaped && later.reaped,
+                    dataBytes + later.dataBytes,
+                    later.parent,
+                    Math.min(created, later.created));
         }
 
         /** The size of the transaction. Only small ones are merged. */
@@ -58,7 +80,7 @@ final class Bursts {
         }
 
         boolean isBulk() {
-            return size() >= BULK || root && size() > 1;
+            return size() >= BULK || size() > 1 && (root || dataBytes >= BULK_BYTES);
         }
 
         long millisUntil(Span later) {
@@ -66,7 +88,8 @@ final class Bursts {
         }
 
         boolean isContinuedBy(Span later) {
-            return !root && millisUntil(later) <= PAUSE_MILLIS;
+            boolean sameLeader = new Zxid(last.zxid()).epoch() == new Zxid(later.first.zxid()).epoch();
+            return !root && millisUntil(later) <= (sameLeader ? PAUSE_MILLIS : ELECTION_MILLIS);
         }
     }
 
@@ -109,7 +132,7 @@ final class Bursts {
                 continue;
             }
             while (end > start) {
-                int from = start + startOfLastEvent(all.subList(start, end));
+                int from = start + Routines.startOfLastEvent(all.subList(start, end));
                 Span event = all.subList(from, end).stream().reduce(Span::plus).orElseThrow();
                 boolean emptied = !event.root && !events.isEmpty() && events.get(events.size() - 1).reaped;
                 events.add(emptied ? event.plus(events.remove(events.size() - 1)) : event);
@@ -117,51 +140,5 @@ final class Bursts {
             }
         }
         return events;
-    }
-
-    private static int startOfLastEvent(List<Span> burst) {
-        int last = burst.size() - 1;
-        Span end = burst.get(last);
-        int start = last;
-        while (start >= 0 && !burst.get(start).isBulk()) {
-            start--;
-        }
-        if (start < 0) {
-            return endOfRoutine(burst);
-        }
-        // The transaction after the last full one has the remainder.
-        if (last - start > ROUTINE_MIN && isLeavesOnly(burst.subList(start + 2, last + 1))) {
-            return start + 2;
-        }
-        for (int i = start - 1; i >= 0 && burst.get(i).isContinuedBy(burst.get(start)); i--) {
-            Span span = burst.get(i);
-            if (span.isBulk()
-                    || span.size() > 1 && 2 * span.size() >= burst.get(start).size()) {
-                start = i;
-            }
-        }
-        return end.root && end.isBulk()
-                        || start >= ROUTINE_MIN && isLeavesOnly(burst.subList(start - ROUTINE_MIN, start))
-                ? start
-                : 0;
-    }
-
-    private static boolean isLeavesOnly(List<Span> spans) {
-        return spans.stream().noneMatch(span -> span.directories || span.root);
-    }
-
-    /** Returns the number of slow transactions before a fast run; 0 if the burst has one pace. */
-    private static int endOfRoutine(List<Span> burst) {
-        int last = burst.size() - 1;
-        if (last < 2 * ROUTINE_MIN) {
-            return 0;
-        }
-        long pace = burst.get(last - ROUTINE_MIN).millisUntil(burst.get(last)) / ROUTINE_MIN;
-        long slow = Math.max(ROUTINE_MILLIS, ROUTINE_SLOWDOWN * pace);
-        int count = 0;
-        while (count < last && burst.get(count).millisUntil(burst.get(count + 1)) > slow) {
-            count++;
-        }
-        return count >= ROUTINE_MIN && count <= last - ROUTINE_MIN ? count : 0;
     }
 }

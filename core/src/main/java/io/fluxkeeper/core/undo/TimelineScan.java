@@ -37,6 +37,7 @@ public final class TimelineScan implements UndoScan {
 
     private static final long PACE_MILLIS_MIN = 10;
     private static final int UNDECIDED_MAX = 16_384;
+    private static final int MISSING_MAX = 16_384;
     private static final int CLOSED_BYTES_MAX = 1 << 20;
     private static final int CLOSED_ENTRY_BYTES = 100;
 
@@ -58,6 +59,9 @@ public final class TimelineScan implements UndoScan {
     /** A record of semantics version 7 is a delete if it is the last of a znode that is gone. These are the last ones so far. */
     private final Map<Incarnation, Undecided> undecided = new LinkedHashMap<>();
 
+    /** The latest delete of each missing path, by its hash. A path that does not fit may count as missing in several events. */
+    private final Map<Long, Bursts.Span> missing = new HashMap<>();
+
     private Bursts deletes = new Bursts();
     private Bursts changes = new Bursts();
     private String lastQueued = "";
@@ -71,9 +75,9 @@ public final class TimelineScan implements UndoScan {
     /** The latest creation of the subtree's root that a record shows. No event that follows it can have begun before it. */
     private long rootCreated;
 
-    private record Incarnation(int pathHash, long czxid) {}
+    private record Incarnation(long pathHash, long czxid) {}
 
-    private record Undecided(Bursts.Span delete, boolean readable) {}
+    private record Undecided(long pathHash, Bursts.Span delete, boolean readable) {}
 
     /** @param reach the scan for the same request, which supplies the rest of the reply */
     public TimelineScan(UndoLog log, ZnodeTree tree, ZnodePath top, PastReader reader, PastScan reach) {
@@ -107,6 +111,7 @@ public final class TimelineScan implements UndoScan {
         repeated = true;
         lastQueued = "";
         undecided.clear();
+        missing.clear();
         deletes = new Bursts();
         changes = new Bursts();
         return nextBlock();
@@ -191,6 +196,11 @@ public final class TimelineScan implements UndoScan {
         Znode now = tree.get(record.path());
         boolean readable = wasReadable && (now == null || reader.may(Acl.READ, now));
         boolean directory = readable && znode.creates() != 0;
+        boolean job = readable
+                && !directory
+                && !record.path().equals(top)
+                && at.timeMillis() - znode.ctime() < Routines.SHORT_LIFE_MILLIS;
+        long pathHash = log.hashOfPath(record.path());
         Bursts.Span delete = new Bursts.Span(
                 at,
                 at,
@@ -198,23 +208,25 @@ public final class TimelineScan implements UndoScan {
                 now == null ? 1 : 0,
                 record.path().equals(top),
                 directory,
-                directory && znode.isContainer() && znode.numChildren() == 0);
+                directory && znode.isContainer() && znode.numChildren() == 0,
+                readable ? znode.dataLength() : 0,
+                record.path().equals(top)
+                        ? 0
+                        : ZnodeTree.parentOf(record.path()).hashCode(),
+                job ? znode.czxid().value() : 0);
         if (record.isDelete()) {
-            deletes.add(delete);
+            countDelete(pathHash, delete);
         }
         if (znode.isSameZnodeAs(now)) {
             countChange(at, readable);
             return;
         }
-        Incarnation key =
-                new Incarnation(record.path().hashCode(), znode.czxid().value());
+        Incarnation key = new Incarnation(pathHash, znode.czxid().value());
         Undecided other = undecided.remove(key);
-        Undecided last = new Undecided(delete, readable);
+        Undecided last = new Undecided(pathHash, delete, readable);
         if (other != null && other.delete.first().zxid() > at.zxid()) {
             countChange(at, readable);
             last = other;
-        } else if (other != null && other.delete.first().equals(at)) {
-            deletes.add(other.delete); // two paths with one hash
         } else if (other != null) {
             countChange(other.delete.first(), other.readable);
         }
@@ -225,8 +237,24 @@ public final class TimelineScan implements UndoScan {
         }
         if (undecided.size() > UNDECIDED_MAX) {
             Iterator<Undecided> oldest = undecided.values().iterator();
-            deletes.add(oldest.next().delete);
+            Undecided decided = oldest.next();
+            countDelete(decided.pathHash, decided.delete);
             oldest.remove();
+        }
+    }
+
+    private void countDelete(long pathHash, Bursts.Span delete) {
+        deletes.add(delete);
+        if (delete.missing() == 0) {
+            return;
+        }
+        Bursts.Span other = missing.get(pathHash);
+        if (other != null) {
+            boolean latest = delete.first().zxid() > other.first().zxid();
+            deletes.add((latest ? other : delete).superseded());
+            missing.put(pathHash, latest ? delete : other);
+        } else if (missing.size() < MISSING_MAX) {
+            missing.put(pathHash, delete);
         }
     }
 
@@ -255,7 +283,7 @@ public final class TimelineScan implements UndoScan {
             return ServerReply.Refused.at(
                     applied, ErrorCode.NO_AUTH, top, "permission denied: ACLs in " + top + " did not grant READ");
         }
-        undecided.values().forEach(last -> deletes.add(last.delete));
+        undecided.values().forEach(last -> countDelete(last.pathHash, last.delete));
         List<PastEvent> events = Stream.concat(select(deletes, true), select(changes, false))
                 .sorted(Comparator.comparing(PastEvent::last).reversed())
                 .toList();

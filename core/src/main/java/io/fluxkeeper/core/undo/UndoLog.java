@@ -124,6 +124,10 @@ public final class UndoLog implements TreePlan.Replacements {
         fitIntoRoom();
     }
 
+    long hashOfPath(String path) {
+        return hashes.of(path, new byte[0], 0, 0);
+    }
+
     long retentionMillis() {
         return retentionMillis;
     }

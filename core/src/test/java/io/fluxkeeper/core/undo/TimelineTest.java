@@ -3,6 +3,7 @@ package io.fluxkeeper.core.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEvent;
@@ -70,6 +71,107 @@ class TimelineTest {
 
         assertThat(counts()).containsExactly(451, 20);
         assertThat(deletions(Identity.SUPER)).noneMatch(PastEvent::truncated);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "0, 30", "20, 30"})
+    void aFirstTransactionWithFewRecordsBelongsToTheRecursiveDelete(int jobs, int first) {
+        fill("/app/job", jobs, "");
+        fill("/app/first", first, "");
+        fill("/app/n", 200, "");
+        delete("/app/job", jobs, 1, 200);
+        delete("/app/first", first, first, 10);
+        peer.delete("/app");
+
+        assertThat(counts()).startsWith(first + 201);
+    }
+
+    @Test
+    void transactionsThatLargeValuesHaveFilledBelongToTheRecursiveDelete() {
+        fill("/app/large", 25, "x".repeat(900_000));
+        fill("/app/n", 200, "");
+        delete("/app/large", 25, 5, 50);
+        peer.delete("/app");
+
+        assertThat(counts()).containsExactly(226);
+    }
+
+    @Test
+    void aWalkThatStartsSlowlyIsOneDeletion() {
+        IntStream.range(0, 30).forEach(i -> fill("/app/" + i + "-0/", 1, ""));
+        for (int i = 0; i < 30; i++) {
+            delete("/app/" + i + "-0/", 1, 1, i < 5 ? 150 : 1);
+            delete("/app/" + i + "-", 1, 1, i < 5 ? 150 : 1);
+        }
+        peer.delete("/app");
+
+        assertThat(counts()).containsExactly(61);
+    }
+
+    @Test
+    void anElectionDoesNotEndADeletion() {
+        fill("/app/a", 200, "");
+        fill("/app/b", 200, "");
+        delete("/app/a", 200, 200, 15_000);
+        peer.store.zxid = Zxid.of(2, 0);
+        peer.delete("/app");
+
+        assertThat(counts()).containsExactly(401);
+    }
+
+    @Test
+    void workersThatFinishTogetherAreRoutineButAStumblingAccidentIsNot() {
+        IntStream.range(0, 10).forEach(i -> fill("/app/jobs/" + i + "-", 2, ""));
+        fill("/app/first", 1, "");
+        fill("/app/n", 40, "");
+        for (int i = 0; i < 10; i++) {
+            delete("/app/jobs/" + i + "-", 2, 1, 1);
+            peer.store.timeMillis += 300;
+        }
+        delete("/app/first", 1, 1, 100);
+        delete("/app/n", 40, 1, 1);
+
+        assertThat(counts()).containsExactly(41, 20);
+    }
+
+    @Test
+    void aWalkThatChasesAProducerIsOneDeletion() {
+        fill("/app/n", 100, "");
+        delete("/app/n", 100, 1, 2);
+        passJobs("/app/late");
+        peer.delete("/app");
+
+        assertThat(counts()).containsExactly(151);
+    }
+
+    private void passJobs(String prefix) {
+        for (int i = 0; i < 50; i++) {
+            fill(prefix + i + "-", 1, "");
+            delete(prefix + i + "-", 1, 1, 2);
+        }
+    }
+
+    @Test
+    void jobsThatComeAndGoAreToldFromAnAccidentAtTheSamePace() {
+        fill("/app/config/n", 10, "");
+        passJobs("/app/jobs/a");
+        delete("/app/config/n", 10, 1, 2);
+        passJobs("/app/jobs/b");
+
+        // The last job before the accident may have been its first victim.
+        assertThat(counts()).startsWith(50, 11);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void aPathIsMissingOnlyFromItsLatestDeletion(int version) {
+        peer = new UndoHarness(version, 128 << 20);
+        fill("/app/n", 5, "");
+        peer.delete("/app");
+        fill("/app/n", 5, "");
+        delete("/app/n", 2, 2, 0);
+
+        assertThat(deletions(Identity.SUPER)).extracting(PastEvent::missing).containsExactly(2, 0);
     }
 
     @Test

@@ -16,6 +16,12 @@ import reactor.core.publisher.Mono;
  * @param truncated whether the deletion may have begun earlier, in a part of the past that is not kept
  */
 public record Deletion(Zxid first, Zxid last, boolean truncated) {
+    /** The root's deletion is not the obvious one if another has followed it after this time. */
+    private static final long RECENT_MILLIS = 600_000;
+
+    /** Deletions that are this close were told apart by their shape, and not by a pause. */
+    private static final long ADJOINING_MILLIS = 5_000;
+
     public Deletion {
         if (first.equals(Zxid.ZERO) || first.isAfter(last)) {
             throw new IllegalArgumentException(
@@ -47,29 +53,36 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
 
     /**
      * Returns the deletion that a user means who names none: that of the root, or else the latest. Empty if there is none, or if another
-     * since the root's deletion has left more znodes missing.
+     * may just as well be meant.
      */
     public static Optional<PastEvent> obvious(List<PastEvent> timeline) {
-        PastEvent largest = null;
-        for (PastEvent event : timeline.stream().filter(PastEvent::deletion).toList()) {
-            // What was deleted before a larger deletion that has been undone is not offered next.
-            largest = largest == null
-                            || event.missing() > largest.count()
-                            || event.missing() > largest.missing() && event.root()
-                    ? event
-                    : largest;
-            if (event.root()) {
-                break;
-            }
+        List<PastEvent> deletions =
+                timeline.stream().filter(PastEvent::deletion).toList();
+        List<PastEvent> later =
+                deletions.stream().takeWhile(event -> !event.root()).toList();
+        Optional<PastEvent> root = deletions.stream().skip(later.size()).findFirst();
+        if (later.isEmpty() || root.isPresent() && root.get().missing() > 0) {
+            return root.filter(event -> later.stream().noneMatch(other -> rivalsRoot(other, event)));
         }
-        return largest != null && (largest.root() || isLatest(largest, timeline))
-                ? Optional.of(largest)
-                : Optional.empty();
+        return Optional.of(later.get(0))
+                .filter(latest -> later.stream().noneMatch(other -> rivalsLatest(other, latest)));
     }
 
-    private static boolean isLatest(PastEvent event, List<PastEvent> timeline) {
-        return timeline.stream()
-                .noneMatch(other -> other.deletion() && other.last().isAfter(event.last()));
+    private static boolean rivalsRoot(PastEvent later, PastEvent root) {
+        return later.missing() >= root.missing()
+                || later.missing() > 0 && later.timeMillis() - root.endMillis() > RECENT_MILLIS;
+    }
+
+    /** A latest deletion that is slower than the one just before it may be a routine that has outlasted the accident. */
+    private static boolean rivalsLatest(PastEvent earlier, PastEvent latest) {
+        return earlier.missing() > latest.count()
+                || earlier.missing() > 0
+                        && latest.timeMillis() - earlier.endMillis() <= ADJOINING_MILLIS
+                        && millisPerZnode(earlier) < millisPerZnode(latest);
+    }
+
+    private static long millisPerZnode(PastEvent event) {
+        return (event.endMillis() - event.timeMillis()) / event.count();
     }
 
     /**

@@ -9,7 +9,7 @@ import io.fluxkeeper.core.Zxid;
  * @param timeMillis the time of the first transaction
  * @param endMillis the time of the last transaction
  * @param count the number of deletes or changes
- * @param missing how many of the deleted paths do not exist now
+ * @param missing how many of the deleted paths do not exist now, and were not deleted again later
  * @param root whether the subtree's root was deleted
  * @param truncated whether the event may have begun earlier, in a part of the past that is not kept
  */

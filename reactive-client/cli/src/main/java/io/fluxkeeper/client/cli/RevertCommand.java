@@ -218,7 +218,7 @@ final class RevertCommand extends ServiceCommand {
         PastEvent chosen = Deletion.obvious(all).orElse(null);
         if (chosen == null) {
             console.printError(
-                    "nothing was reverted, because the latest deletion in " + path + " is not the largest; pick one:");
+                    "nothing was reverted, because more than one deletion in " + path + " may be meant; pick one:");
             Timeline.lines(all).forEach(console::printError);
             return false;
         }
@@ -232,6 +232,12 @@ final class RevertCommand extends ServiceCommand {
                 .ifPresent(other -> console.printError("WARNING: this leaves out an earlier deletion ("
                         + Timeline.time(other) + ", " + Timeline.describe(other) + "); to include it, add --deletion "
                         + new Deletion(other.first(), chosen.last(), false)));
+        all.stream()
+                .filter(other -> other.first().isAfter(chosen.last()) && other.missing() > 0)
+                .findFirst()
+                .ifPresent(other -> console.printError("WARNING: this leaves out a later deletion ("
+                        + Timeline.time(other) + ", " + Timeline.describe(other)
+                        + "); to undelete that one, add --deletion " + Deletion.of(other)));
         return true;
     }
 
