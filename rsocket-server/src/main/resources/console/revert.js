@@ -3,6 +3,7 @@
 import { get, NOT_FOUND } from "./peer.js";
 import { absolute, openPast, parentOf } from "./route.js";
 import { $, confirmDialog, createElement, escapeInvisible, reporting } from "./text.js";
+import * as timeline from "./timeline.js";
 import * as undo from "./undo.js";
 import { counted, number } from "./units.js";
 
@@ -53,6 +54,9 @@ async function preview() {
   $("plan-warnings").replaceChildren();
   try {
     const planned = await undo.preview(parameters);
+    if (parameters.deletion) {
+      planned.warnings.push(...await timeline.warningsAbout(parameters.deletion));
+    }
     if (target === wanted) {
       fill(planned);
     }

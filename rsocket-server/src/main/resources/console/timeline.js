@@ -5,6 +5,9 @@ import { openPast } from "./route.js";
 import { $, button, createElement } from "./text.js";
 import { counted, number, time } from "./units.js";
 
+/** Deletions that are this close may be parts of one accident. */
+const NEARBY_MILLIS = 600_000;
+
 let latest = null; // the request whose reply is to be shown
 
 export async function show(path, open) {
@@ -15,6 +18,16 @@ export async function show(path, open) {
   if (latest === request) {
     $("events").replaceChildren(...rows.length > 0 ? rows : [hint("No deletion or change is kept.")]);
   }
+}
+
+/** Warns of the znodes that were deleted shortly before this deletion of the shown timeline, and are still missing. */
+export async function warningsAbout(deletion) {
+  const items = await latest.then(reply => reply.items, () => []);
+  const chosen = items.findIndex(event => event.deletion === deletion);
+  const missing = chosen < 0 ? 0 : items.slice(chosen + 1)
+    .filter(event => event.deletion && items[chosen].timeMillis - event.timeMillis < NEARBY_MILLIS)
+    .reduce((sum, event) => sum + event.missing, 0);
+  return missing === 0 ? [] : [`this leaves out ${counted(missing, "znode")} deleted shortly before; undelete those from the timeline afterwards`];
 }
 
 const hint = text => createElement("li", text, { class: "hint" });

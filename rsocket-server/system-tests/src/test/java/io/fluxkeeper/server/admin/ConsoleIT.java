@@ -682,6 +682,19 @@ class ConsoleIT {
     }
 
     @Test
+    void thePreviewOfAnUndeleteNamesTheDeletionJustBeforeIt() throws Exception {
+        createChildren("/twice", 5);
+        client.raw().deleteSubtree("/twice").blockLast(SOON);
+        createChildren("/twice", 1);
+        client.raw().deleteSubtree("/twice").blockLast(SOON);
+        browser.run("location.hash = '#/past/twice'");
+        browser.awaitText("#events", "6 znodes deleted, 4 still missing");
+        browser.click("#events button[aria-label^='Undelete']");
+        browser.awaitText("#plan", "create 2 znodes");
+        browser.awaitText("#plan-warnings", "leaves out 4 znodes");
+    }
+
+    @Test
     void folderThatWasDeletedZnodeByZnodeComesBackWholeWithItsAcls() throws Exception {
         createChildren("/lost/config", 33);
         client.raw()
