@@ -22,6 +22,9 @@ final class Retention {
 
     private static final int QUIET_ACL_VERSIONS = 64;
 
+    /** Under a limit, a fleeting tier is spared only up to this part of it, so that locks and jobs do not push out a fresh delete. */
+    private static final int FLEETING_DIVISOR = 4;
+
     final Room room;
     final TierShares shares = new TierShares();
     private final Map<Tier, TierPaths> paths = new EnumMap<>(Tier.class);
@@ -76,7 +79,10 @@ final class Retention {
         }
         shares.spare(room.newestBytes());
         Predicate<UndoBlock> unpromised = block -> !block.tier.isPromised(block.last.timeMillis(), nowMillis);
-        Predicate<UndoBlock> old = block -> !shares.isSpared(block);
+        Predicate<UndoBlock> old = block -> !shares.isSpared(block)
+                || binding
+                        && block.tier.lifetime == Lifetime.FLEETING
+                        && shares.weightOf(block.tier) > weightMax / FLEETING_DIVISOR;
         // A limit far below the room, as on a full disk, leaves nothing to spare the newest blocks with.
         boolean spares = !tooMany && weightMax >= room.newestBytes();
         UndoBlock victim = shares.victim(spares ? unpromised.and(old) : unpromised);

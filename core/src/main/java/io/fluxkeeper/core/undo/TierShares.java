@@ -53,6 +53,11 @@ final class TierShares implements BlockOrder {
         }
     }
 
+    long weightOf(Tier tier) {
+        Blocks blocks = tiers.get(tier);
+        return blocks == null ? 0 : blocks.weight;
+    }
+
     boolean isSpared(UndoBlock block) {
         return newest.byAge.contains(block);
     }
