@@ -3,6 +3,7 @@ package io.fluxkeeper.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.spring.shedlock.FluxkeeperLockProvider;
 import java.time.Clock;
 import java.time.Duration;
@@ -153,5 +154,14 @@ class ShedLockTest {
 
         stage.put("/shedlock/shared", "soon");
         assertThatThrownBy(() -> provider.lock(wanted)).hasMessageContaining("/shedlock/shared is not a ShedLock lock");
+    }
+
+    @Test
+    void readAndCreateOnTheParentSuffice() {
+        List<Acl> acl = List.of(new Acl(Acl.READ | Acl.CREATE, Acl.OPEN.identity()));
+        stage.client.at("/restricted").create("", spec -> spec.acl(acl)).block();
+        LockProvider restricted = new FluxkeeperLockProvider(stage.client, "/restricted");
+        restricted.lock(forAnHour("job")).orElseThrow().unlock();
+        assertThat(restricted.lock(forAnHour("job"))).isPresent();
     }
 }

@@ -30,7 +30,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
 
     /** @param path the parent znode of the locks, which is created on demand */
     public FluxkeeperLockProvider(FluxkeeperClient client, String path) {
-        this.client = client.forRecipe(ZnodePath.of(path));
+        this.client = client;
         this.prefix = ZnodePath.of(path).equals(ZnodePath.ROOT) ? path : path + "/";
     }
 
@@ -48,9 +48,10 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
 
     /** Creates the lock's znode and emits its version; empty if another instance created it first. */
     private Mono<Integer> create(String znode, Instant until) {
-        return Directories.ensure(
-                        client, Objects.requireNonNull(ZnodePath.of(znode).parent()))
-                .then(client.raw().create(znode, bytesOf(until)))
+        ZnodePath path = ZnodePath.of(znode);
+        FluxkeeperClient recipe = client.forRecipe(path);
+        return Directories.ensure(recipe, Objects.requireNonNull(path.parent()))
+                .then(recipe.raw().create(znode, bytesOf(until)))
                 .thenReturn(0)
                 .onErrorComplete(NodeExistsException.class);
     }

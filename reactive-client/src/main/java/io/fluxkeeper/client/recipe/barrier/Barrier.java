@@ -47,7 +47,7 @@ public final class Barrier {
             String waiting = path.child("waiting").value();
             String name = Long.toHexString(RandomSource.current().nextLong());
             return Flux.usingWhen(
-                            Group.of(waiting).join(client.forRecipe(path), name, null),
+                            Group.of(waiting).join(client, name, null),
                             here -> Mono.firstWithSignal(isOpen(client), open(client, waiting), failureOf(here)),
                             Membership::leave)
                     .then();

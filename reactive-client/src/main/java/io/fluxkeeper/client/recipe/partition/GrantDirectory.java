@@ -73,13 +73,14 @@ record GrantDirectory(FluxkeeperClient client, ZnodePath workers) {
 
     /** Creates the grants, unless their worker's znode is gone. Idempotent. */
     Mono<Void> create(ZnodePath worker, List<ZnodePath> grants, CreateMode mode) {
-        MultiBuilder multi = client.multi().check(worker.value(), Operation.ANY_VERSION);
+        FluxkeeperClient recipe = client.forRecipe(path());
+        MultiBuilder multi = recipe.multi().check(worker.value(), Operation.ANY_VERSION);
         grants.forEach(grant -> multi.create(CreateSpec.of(grant.value()).mode(mode)));
         return multi.run()
                 .onErrorResume(
                         failure -> failure instanceof NoNodeException missing
                                 && !Integer.valueOf(0).equals(missing.failedOperation()),
-                        noDirectory -> Directories.ensure(client, path()).then(multi.run()))
+                        noDirectory -> Directories.ensure(recipe, path()).then(multi.run()))
                 .then()
                 .onErrorComplete(NodeExistsException.class);
     }

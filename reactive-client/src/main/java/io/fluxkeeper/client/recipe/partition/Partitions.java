@@ -134,7 +134,8 @@ public final class Partitions {
                     "a partition worker needs a session, but this client was built withoutSession()"));
         }
 
-        FluxkeeperClient recipe = client.forRecipe(path);
+        // Each directory counts as a recipe's path, so that whoever may create it may also delete its children.
+        FluxkeeperClient recipe = client.forRecipe(workers);
         return RetryPolicy.acrossSessions(
                         recipe, this, (session, id) -> prepare(session).retryWhen(QuotaWait.of(this)))
                 .thenMany(Flux.create(sink -> {

@@ -14,11 +14,14 @@ import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
+import io.fluxkeeper.client.recipe.partition.Partitions;
+import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -110,6 +113,37 @@ class RecipeAclsTest {
                     .containsExactly("open");
             assertThat(ensemble.await(ensemble.client().at("/team/open").text()))
                     .isEqualTo("x");
+        });
+    }
+
+    @Test
+    void aBarrierNeedsOnlyReadAndCreate() {
+        Jobs.simulate((ensemble, client) -> {
+            List<Acl> acl = List.of(new Acl(Acl.READ | Acl.CREATE, Acl.OPEN.identity()));
+            ensemble.await(client.at("/team")
+                    .create("", spec -> spec.acl(acl))
+                    .then(Barrier.of("/team", 1).pass(client)));
+            assertThat(ensemble.await(client.at("/team/waiting").childNames().count()))
+                    .isZero();
+        });
+    }
+
+    @Test
+    void partitionsMoveWithOnlyReadAndCreate() {
+        Jobs.simulate((ensemble, client) -> {
+            List<Acl> acl = List.of(new Acl(Acl.READ | Acl.CREATE, Acl.OPEN.identity()));
+            ensemble.await(client.at("/team").create("", spec -> spec.acl(acl)));
+            List<String> starts = new ArrayList<>();
+            for (String name : List.of("a", "b")) {
+                ensemble.start(
+                        name,
+                        own -> Partitions.of("/team", 2)
+                                .work(
+                                        own,
+                                        Worker.named(name),
+                                        held -> Mono.never().doFirst(() -> starts.add(name))));
+                ensemble.runUntil(() -> starts.contains(name), Duration.ofSeconds(30));
+            }
         });
     }
 }
