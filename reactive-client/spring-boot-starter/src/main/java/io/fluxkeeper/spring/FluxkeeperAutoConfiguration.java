@@ -47,6 +47,12 @@ public final class FluxkeeperAutoConfiguration {
             }
         }
 
+        @Bean
+        ConsumerShutdown fluxkeeperConsumerShutdown(
+                ClientOwner owner, FluxkeeperProperties properties, ApplicationContext context) {
+            return new ConsumerShutdown(owner.client(), properties.shutdownTimeout(), context);
+        }
+
         @Bean(destroyMethod = "")
         FluxkeeperClient fluxkeeperClient(ClientOwner owner) {
             return owner.client();

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -25,8 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Work that Spring waits for at shutdown keeps its lock or leadership. */
@@ -140,5 +144,50 @@ class WorkAtShutdownTest {
         assertThat(cleaned).isDone();
         assertThat(queue.consume(stage.client, 1, Mono::just).blockFirst(PATIENCE))
                 .isOne();
+    }
+
+    /** A bean that jobs need, and that takes a while to close. */
+    static final class Database implements AutoCloseable {
+        volatile boolean closed;
+
+        Database(FluxkeeperClient closedLater) {}
+
+        @Override
+        public void close() {
+            closed = true;
+            Mono.delay(Duration.ofSeconds(1)).block();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void consumersPauseBeforeTheirBeansCloseAndLoseNoAttempts(boolean failingFromTheStartOfShutdown) {
+        ConfigurableApplicationContext application = stage.start(Database.class);
+        Database database = application.getBean(Database.class);
+        AtomicBoolean failing = new AtomicBoolean();
+        application.addApplicationListener(event -> {
+            if (event instanceof ContextClosedEvent) {
+                failing.set(failingFromTheStartOfShutdown); // as Spring's executors do
+            }
+        });
+        SharedQueue<Integer> queue = SharedQueue.of("/jobs-" + failingFromTheStartOfShutdown, Integer.class)
+                .attempts(1);
+        AtomicInteger late = new AtomicInteger();
+        AtomicInteger done = new AtomicInteger();
+        Mono<Long> job = Mono.delay(Duration.ofMillis(200)).doOnNext(now -> {
+            late.addAndGet(database.closed ? 1 : 0);
+            if (database.closed || failing.get()) {
+                throw new IllegalStateException("closed");
+            }
+        });
+        Flux.range(0, 100).flatMap(n -> queue.put(stage.client, n)).blockLast();
+        queue.process(application.getBean(FluxkeeperClient.class), 4, taken -> job)
+                .onErrorComplete()
+                .subscribe(result -> done.incrementAndGet());
+        eventually(() -> assertThat(done).hasPositiveValue());
+        application.close();
+        assertThat(queue.failed(stage.client).count().block()).isZero();
+        assertThat(late).hasValue(0);
+        assertThat(queue.size(stage.client).block()).isEqualTo(100 - done.get());
     }
 }

@@ -128,9 +128,11 @@ public final class Claim {
         return source.session;
     }
 
-    /** Sets a step that runs after the work has stopped, however the claim ends. The step must not fail. */
+    /** Sets a step that runs once before the claim ends. It does not wait for cancelled work, which may never stop. It must not fail. */
     void beforeEnd(Mono<Void> step) {
-        beforeEnd = step;
+        Mono<Void> once = step.cache();
+        beforeEnd = once;
+        Mono.firstWithSignal(ended(), lost()).onErrorComplete().then(once).subscribe();
     }
 
     /** Completes when the element has been finished or given back, or the session is over. */
@@ -216,7 +218,7 @@ public final class Claim {
         Predicate<Throwable> mayPass =
                 failure -> mayPass(failure) || outcome != Disposition.DONE && QuotaWait.isExceeded(failure);
         return scope.stopped()
-                .then(Mono.defer(() -> beforeEnd))
+                .and(Mono.defer(() -> beforeEnd))
                 .then(once)
                 .onErrorResume(
                         mayPass,

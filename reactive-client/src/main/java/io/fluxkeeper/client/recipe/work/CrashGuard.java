@@ -1,11 +1,15 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.layout.QueueLayout;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -13,6 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -22,8 +27,8 @@ import reactor.core.publisher.Sinks;
  * Finds the elements that crash their consumers, without blaming those that merely ran beside them.
  *
  * <p>The service counts every claim, including those that were given back. When an element is delivered again, its consumer
- * therefore counts the start in a znode, and deletes that znode when the work has stopped. A count survives only if the
- * consumer's session ended first. The last starts of such an element run alone. Thread-safe.
+ * therefore counts the start in a znode, and deletes that znode when the attempt ends or is cancelled. A count survives only
+ * if the consumer died first. The last starts of such an element run alone. Thread-safe.
  */
 final class CrashGuard {
     private static final Logger LOG = LoggerFactory.getLogger(CrashGuard.class);
@@ -45,6 +50,8 @@ final class CrashGuard {
 
     private static final Json<Integer> COUNT = Json.of(Integer.class);
 
+    private final FluxkeeperClient client;
+    private final Suspects suspects;
     private final QueueLayout queue;
     private final int startsMax;
 
@@ -54,7 +61,9 @@ final class CrashGuard {
     /** The turns of the suspect elements, in order. Each completes when it is over. */
     private final Set<Mono<Void>> turns = new LinkedHashSet<>();
 
-    CrashGuard(ConsumerSpec spec, RetryRules rules) {
+    CrashGuard(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules) {
+        this.client = client;
+        this.suspects = Suspects.of(client);
         this.queue = spec.queue();
         this.startsMax = spec.untilEmpty()
                 ? RetryRules.STARTS_MAX
@@ -78,25 +87,45 @@ final class CrashGuard {
     }
 
     private Mono<Integer> admit(Claim claim, ZnodeHandle count, int unfinished) {
-        Runnable resetAtEnd =
-                () -> claim.beforeEnd(count.delete().onErrorComplete().then());
+        Runnable resetAtEnd = () -> claim.beforeEnd(reset(claim, count.path()));
         if (unfinished >= startsMax) {
             resetAtEnd.run();
             return Mono.just(unfinished);
         }
-        Mono<Void> turn = unfinished < Math.min(startsMax - 1, SHARED_STARTS_MAX)
-                ? awaitSuspects(claim)
-                : Mono.delay(SUSPECT_DELAY.multipliedBy(unfinished)).then(Mono.defer(() -> awaitTurn(claim)));
-        return turn.then(write(claim, count.path(), unfinished + 1).doFirst(resetAtEnd))
-                .then(Mono.empty());
+        Mono<Integer> counted =
+                write(claim, count.path(), unfinished + 1).doFirst(resetAtEnd).then(Mono.empty());
+        if (unfinished < Math.min(startsMax - 1, SHARED_STARTS_MAX)) {
+            return awaitSuspects(claim).then(counted);
+        }
+        Mono<Void> refund = claim.fence()
+                .run(multi -> multi.set(count.path().value(), COUNT.write(unfinished)))
+                .onErrorComplete()
+                .then();
+        return Mono.delay(SUSPECT_DELAY.multipliedBy(unfinished))
+                .then(Mono.defer(() -> awaitTurn(claim)))
+                .then(counted.doOnSuccess(none -> suspects.started(claim, refund)));
     }
 
+    /** A consumer that outlives its session has not crashed. But if that keeps happening, the element may be stalling the process. */
+    private Mono<Void> reset(Claim claim, ZnodePath count) {
+        boolean acrossSessions = claim.starts() <= RetryRules.STARTS_MAX;
+        String what = "resetting " + count;
+        Function<FluxkeeperClient, Mono<Void>> delete = session -> session.at(count.value())
+                .delete()
+                .onErrorComplete(RefusedException.class)
+                .then();
+        return (acrossSessions
+                        ? RetryPolicy.acrossSessions(client, what, (session, id) -> delete.apply(session))
+                        : delete.apply(claim.session()).retryWhen(RetryPolicy.of(what)))
+                .onErrorComplete();
+    }
+
+    /** Replaces the znode, so that a consumer that would not be allowed to reset the count cannot raise it. */
     private Mono<?> write(Claim claim, ZnodePath path, int starts) {
-        byte[] data = COUNT.write(starts);
         Mono<Void> write = claim.fence()
-                .run(multi -> starts > 2
-                        ? multi.set(path.value(), data)
-                        : multi.create(path.value(), data, CreateMode.PERSISTENT))
+                .run(multi -> (starts > 2 ? multi : multi.create(path.value(), null, CreateMode.PERSISTENT))
+                        .delete(path.value(), Operation.ANY_VERSION)
+                        .create(path.value(), COUNT.write(starts), CreateMode.PERSISTENT))
                 .then();
         return write.onErrorResume(
                 NoNodeException.class,
@@ -133,7 +162,7 @@ final class CrashGuard {
         Mono<Void> quiet;
         synchronized (this) {
             Mono<Void> running = Mono.when(started.stream().map(Claim::ended).toList());
-            quiet = Mono.when(List.copyOf(turns)).and(running.timeout(QUIET_WAIT_MAX, Mono.empty()));
+            quiet = suspects.enqueue(turn).and(running.timeout(QUIET_WAIT_MAX, Mono.empty()));
             turns.add(turn);
         }
         Mono.firstWithSignal(claim.ended(), begun.asMono().then(Mono.delay(ALONE_MAX)))

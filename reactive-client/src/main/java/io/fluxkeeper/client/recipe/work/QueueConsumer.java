@@ -65,6 +65,7 @@ public final class QueueConsumer {
     private final RetryRules rules;
     private final CrashGuard crashes;
     private final JobFailures failures;
+    private final ApplicationShutdown shutdown;
     private final Disposable.Composite resources = Disposables.composite();
     private final Sinks.Empty<Void> stopping = Sinks.empty();
     private final AtomicInteger failuresInARow = new AtomicInteger();
@@ -87,7 +88,8 @@ public final class QueueConsumer {
         this.client = client;
         this.spec = spec;
         this.rules = rules;
-        this.crashes = new CrashGuard(spec, rules);
+        this.shutdown = ApplicationShutdown.of(client);
+        this.crashes = new CrashGuard(client, spec, rules);
         this.failures = new JobFailures(client, spec.recipe(), rules);
     }
 
@@ -128,6 +130,9 @@ public final class QueueConsumer {
 
     private Flux<Claim> claims() {
         Flux<Claim> claims = Flux.defer(() -> stopped ? Flux.empty() : ClaimSource.claims(client, spec));
+        if (!spec.untilEmpty()) { // a run has an end, which the application may be waiting for
+            claims = pausedAtShutdown(claims);
+        }
         if (spec.concurrencyMax() > spec.concurrency()) {
             Semaphore slowSlots = new Semaphore(spec.concurrencyMax() - spec.concurrency());
             claims = claims.flatMap(
@@ -136,6 +141,16 @@ public final class QueueConsumer {
                     spec.concurrency());
         }
         return claims.takeUntilOther(stopping.asMono());
+    }
+
+    private Flux<Claim> pausedAtShutdown(Flux<Claim> claims) {
+        Sinks.Empty<Void> paused = Sinks.empty();
+        resources.add(shutdown.onPause(Mono.defer(() -> {
+            paused.tryEmitEmpty();
+            return whenRunning(Claim::endedOrExpired).timeout(closeGrace(), Mono.empty());
+        })));
+        return claims.takeUntilOther(paused.asMono())
+                .concatWith(claims.delaySubscription(ApplicationShutdown.WAIT_MAX));
     }
 
     /** Completes when the job has ended, or has moved to a slot for slow jobs. */
@@ -214,11 +229,25 @@ public final class QueueConsumer {
                         .doOnError(notRemoved -> undelivered.addAndGet(-results.size()))
                         .thenReturn(results))
                 .doOnNext(results -> failuresInARow.set(0))
-                .onErrorResume(why -> !(why instanceof Claim.Lost), why -> {
-                    failed.accept(why);
-                    return countFailure(claim, why).then(Mono.empty());
-                })
+                .onErrorResume(
+                        why -> !(why instanceof Claim.Lost),
+                        why -> unlessShuttingDown(claim, why).then(Mono.defer(() -> {
+                            failed.accept(why);
+                            return countFailure(claim, why).then(Mono.empty());
+                        })))
                 .flatMapIterable(results -> results);
+    }
+
+    /** A shutdown makes healthy jobs fail. Such a job keeps its slot, so that no others follow it, and is given back in the end. */
+    private Mono<?> unlessShuttingDown(Claim claim, Throwable why) {
+        if (!shutdown.hasBegun()) {
+            return Mono.empty();
+        }
+        LOG.info("the work on {} failed while the application is shutting down: {}", claim.path(), why.toString());
+        return Mono.firstWithSignal(
+                stopping.asMono().then(Mono.error(Claim.Lost::new)),
+                claim.lost(),
+                Mono.delay(ApplicationShutdown.WAIT_MAX));
     }
 
     /** Logs a warning if the subscriber cancels before it has received the results of all removed elements. */

@@ -17,6 +17,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.work.ApplicationShutdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,6 +133,24 @@ class JobShutdownTest {
             ensemble.runUntil(() -> started.size() == 1);
 
             ensemble.await(closing.close().timeout(ofSeconds(5)));
+        });
+    }
+
+    @Test
+    void aShutdownThatWaitsForAQueueDoesNotHang() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 6));
+            QUEUE.attempts(1)
+                    .process(client, 2, taken -> Mono.delay(ofSeconds(2)).map(now -> 1 / taken.value()))
+                    .subscribe();
+            ensemble.runFor(ofSeconds(1));
+            ApplicationShutdown.of(client).begin();
+            ensemble.await(ApplicationShutdown.of(client).pauseConsumers());
+            ensemble.runFor(ofSeconds(30));
+            assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(5);
+            ensemble.runFor(ofSeconds(45));
+            assertThat(ensemble.await(QUEUE.size(client))).isZero();
+            assertThat(ensemble.await(QUEUE.failed(client).count())).isOne();
         });
     }
 }
