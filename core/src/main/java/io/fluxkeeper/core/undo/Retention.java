@@ -74,6 +74,11 @@ final class Retention {
         if (blocks.weight() <= weightMax && !tooMany) {
             return null;
         }
+        // The small blocks of semantics version 7 can fill the index long before the room.
+        UndoBlock unranked = tooMany ? shares.victim(block -> block.tier == Tier.UNRANKED) : null;
+        if (unranked != null) {
+            return unranked;
+        }
         shares.spare(room.newestBytes());
         Predicate<UndoBlock> unpromised = block -> !block.tier.isPromised(block.last.timeMillis(), nowMillis);
         Predicate<UndoBlock> old = block -> !shares.isSpared(block, room.bytesMax() / 2);

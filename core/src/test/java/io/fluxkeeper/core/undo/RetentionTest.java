@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -173,6 +174,29 @@ class RetentionTest {
 
         assertThat(versions("/app", before)).hasSize(901);
         assertThat(peer.log().retention.room.limit).isZero();
+    }
+
+    @Test
+    void theManySmallBlocksOfVersion7DoNotPushOutAFreshDelete() {
+        UndoHarness old = new UndoHarness(128 << 20);
+        for (int i = 0; i < 200_000; i++) {
+            old.put("/busy/n" + i % 24, "x".repeat(400));
+            old.store.timeMillis += 100;
+        }
+        assertThat(old.log().blocks.count()).isGreaterThan(SealedBlocks.ENTRIES_MAX - 100);
+        old.set(SemanticsVersion.SETTING, SemanticsVersion.RESTORE_POINTS);
+        IntStream.range(0, 500).forEach(i -> old.put("/app/" + i, "x".repeat(400)));
+        PointInTime before = old.put("/app", "good");
+        old.store.timeMillis += UndoHarness.MINUTE;
+
+        old.delete("/app");
+        for (int minute = 0; minute < 20; minute++) {
+            IntStream.range(0, 900).forEach(i -> old.put("/jobs/" + i, "x".repeat(400)));
+            old.store.timeMillis += UndoHarness.MINUTE;
+            old.delete("/jobs");
+        }
+
+        assertThat(old.past("/app", before)).hasSize(501).startsWith("/app=good");
     }
 
     @Test
