@@ -11,7 +11,6 @@ import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
-import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.math.BigInteger;
@@ -232,15 +231,20 @@ record PastPage(
                                 now != null && hasIncreased(then, now)));
     }
 
-    /** Returns the nearest existing ancestor, if both were public when the znode was deleted, and the ancestor was closed later. */
+    /** Returns the nearest existing ancestor, if it has revoked one of the znode's permissions since the znode was deleted. */
     private @Nullable Znode closingAncestor(String path, PathVersions versions) {
-        if (versions.last == null || !AccessRules.isWorldReadable(versions.last.acl())) {
+        if (versions.last == null) {
             return null;
         }
         String nearest = ZnodeTree.parentOf(Ancestry.firstMissing(tree, path));
         PathVersions earlier = ancestors.get(nearest.length());
-        Znode ancestor = earlier == null || earlier.publicUpTo < versions.lastZxid ? null : tree.get(nearest);
-        return ancestor == null || AccessRules.isWorldReadable(ancestor.acl()) ? null : ancestor;
+        FormerAcls former = earlier == null ? null : earlier.acls;
+        Znode ancestor = tree.get(nearest);
+        return former != null
+                        && ancestor != null
+                        && former.revokedAt(versions.last.acl(), ancestor.acl()) >= versions.lastZxid
+                ? ancestor
+                : null;
     }
 
     private static boolean hasIncreased(Znode then, Znode now) {

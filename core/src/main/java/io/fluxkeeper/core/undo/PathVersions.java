@@ -2,7 +2,6 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.tree.Znode;
-import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.PackedAcl;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +32,8 @@ final class PathVersions {
     /** Whether the ACL of any record lets the client read. */
     boolean everReadable;
 
-    /** The last transaction before which everybody could read the path; 0 if no record shows that. */
-    long publicUpTo;
+    /** Null unless a record shows that the path has had children. */
+    @Nullable FormerAcls acls;
 
     private long firstZxid = Long.MAX_VALUE;
     private int highestVersion = -1;
@@ -45,8 +44,9 @@ final class PathVersions {
         readable &= reader.may(Acl.READ, znode);
         admin &= reader.may(Acl.ADMIN, znode);
         everReadable |= reader.may(Acl.READ, znode);
-        if (AccessRules.isWorldReadable(znode.acl())) {
-            publicUpTo = Math.max(publicUpTo, record.replaced().zxid());
+        if (znode.creates() != 0) {
+            acls = acls == null ? new FormerAcls() : acls;
+            acls.add(znode.acl(), record.replaced().zxid());
         }
         highestAversion = Math.max(highestAversion, znode.aversion());
         if (znode.version() > highestVersion
@@ -79,7 +79,7 @@ final class PathVersions {
 
     /** The approximate heap size. */
     long bytes() {
-        return BYTES + bytesOf(first) + (lastZxid == firstZxid ? 0 : bytesOf(last));
+        return BYTES + (acls == null ? 0 : acls.bytes()) + bytesOf(first) + (lastZxid == firstZxid ? 0 : bytesOf(last));
     }
 
     private static long bytesOf(@Nullable Znode znode) {
