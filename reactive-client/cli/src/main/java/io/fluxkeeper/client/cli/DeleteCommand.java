@@ -4,6 +4,7 @@ import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -132,7 +133,14 @@ final class DeleteCommand extends ServiceCommand {
         } finally {
             if (!gone && deletion.deleted() > 0) {
                 environment().console().printError("stopped after deleting " + OutputFormat.znodes(deletion.deleted()));
-                mentionRevert(outlook == Outlook.UNDOABLE ? deletion.before() : null);
+                Zxid start = deletion.before();
+                if (outlook == Outlook.UNDOABLE && start != null) {
+                    mentionUndelete(deletion, start);
+                    // Scripts read the point from this line.
+                    mentionRevert(
+                            "or, if all later changes may be lost to undo this",
+                            List.of("--to", PastPoint.argument(PointInTime.of(start))));
+                }
             }
         }
         if (!gone) {
@@ -153,7 +161,7 @@ final class DeleteCommand extends ServiceCommand {
                 && before != null
                 && reach != null
                 && !reach.zxid().isAfter(before)) {
-            mentionRevert(before);
+            mentionUndelete(deletion, before);
         }
         return Cli.OK;
     }
@@ -182,12 +190,19 @@ final class DeleteCommand extends ServiceCommand {
         }
     }
 
-    private void mentionRevert(@Nullable Zxid before) {
-        if (before != null) {
-            environment()
-                    .console()
-                    .printError(PrintedCommand.introduction(environment(), "to undo this")
-                            + PrintedCommand.revert(environment(), path, PointInTime.of(before), List.of()));
-        }
+    /** If the last response is missing, only the timeline knows where the deletion ends. */
+    private void mentionUndelete(RecursiveDelete deletion, Zxid before) {
+        mentionRevert(
+                "to undo this",
+                deletion.isInFlight()
+                        ? List.of("--undelete")
+                        : Timeline.options(new Deletion(new Zxid(before.value() + 1), deletion.zxid(), false)));
+    }
+
+    private void mentionRevert(String purpose, List<String> target) {
+        environment()
+                .console()
+                .printError(PrintedCommand.introduction(environment(), purpose)
+                        + PrintedCommand.revert(environment(), path, target, List.of()));
     }
 }

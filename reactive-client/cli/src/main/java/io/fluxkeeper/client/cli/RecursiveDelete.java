@@ -49,6 +49,7 @@ final class RecursiveDelete {
     private long deleted;
     private Zxid zxid = Zxid.ZERO;
     private @Nullable Zxid before;
+    private boolean inFlight;
 
     RecursiveDelete(FluxkeeperClient client, BlockingClient service, ZnodePath top) {
         this.client = client;
@@ -69,6 +70,11 @@ final class RecursiveDelete {
     /** Returns the point just before the first deletion; null on an ensemble too old to delete subtrees, which cannot revert. */
     @Nullable Zxid before() {
         return before;
+    }
+
+    /** Whether a transaction after {@link #zxid} may have been applied without a response. */
+    boolean isInFlight() {
+        return inFlight;
     }
 
     /** Deletes the subtree. Returns false if it gave up because new znodes keep appearing. */
@@ -96,13 +102,16 @@ final class RecursiveDelete {
         while (more) {
             service.begin();
             try {
+                inFlight = true;
                 ServerReply.SubtreeDeleted done =
                         service.awaitWrite(client.raw().deleteSubtree(top.value(), false));
+                inFlight = false;
                 deleted += done.deleted();
                 zxid = done.zxid();
                 before = before == null ? new Zxid(zxid.value() - 1) : before;
                 more = done.more();
             } catch (NoNodeException gone) {
+                inFlight = false;
                 if (zxid.equals(Zxid.ZERO)) {
                     throw gone;
                 }
@@ -111,6 +120,9 @@ final class RecursiveDelete {
                 if (Failures.isUnsupported(refused)) {
                     return false;
                 }
+                throw refused;
+            } catch (RefusedException refused) {
+                inFlight = false;
                 throw refused;
             }
         }
