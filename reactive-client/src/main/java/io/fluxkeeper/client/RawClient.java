@@ -12,7 +12,6 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ReadOperation;
@@ -194,13 +193,12 @@ public final class RawClient {
 
     /**
      * Returns the point just before a subtree was last deleted, which may have taken many transactions. Empty if the {@link
-     * FluxkeeperClient#timeline} has no such deletion. Fails if the start of the deletion is not kept.
+     * FluxkeeperClient#timeline} has no such deletion. Fails if the start of the deletion is not kept, or in doubt.
      *
      * @param now not used
      */
     public Mono<PointInTime> beforeDeletion(String path, Instant now) {
-        return root.checked(() ->
-                Deletion.ofRoot(PastPages.of(session, root.resolve(path)), null).map(PastEvent::before));
+        return root.checked(() -> Deletion.beforeRoot(PastPages.of(session, root.resolve(path))));
     }
 
     /** Emits why a delete of this subtree may be permanent; empty if it can be undone. Fails if its past cannot be read at all. */

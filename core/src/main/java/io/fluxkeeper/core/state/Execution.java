@@ -137,6 +137,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private Applied install(Transaction transaction, Outcome outcome) {
         List<Change> changes = List.of();
         if (outcome.plan != null) {
+            WriteStamp stamp = transaction.body().stamp();
+            undo.writtenBy(stamp == null ? null : stamp.session());
             outcome.plan.reportReplaced(undo);
             tree.install(outcome.plan, rows);
             changes = outcome.plan.changes();

@@ -2,14 +2,16 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.Zxid;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups transactions into the events of a timeline. A pause ends an event. {@link Routines} tells an accident from
- * the routine deletes around it.
+ * Groups transactions into the events of a timeline. An event has one writer, and ends with a pause or with the delete of the
+ * root. {@link Routines} splits it further, and {@link Beginnings} finds the splits that may be wrong.
  */
 final class Bursts {
     static final long PAUSE_MILLIS = 5_000;
@@ -26,7 +28,27 @@ final class Bursts {
     /** Nor is one that large values have filled. */
     private static final long BULK_BYTES = 4 << 20;
 
-    private final TreeMap<Long, Span> spans = new TreeMap<>();
+    private static final Comparator<Span> BY_END = Comparator.comparingLong(span -> span.last.zxid());
+
+    private final TreeMap<Key, Span> spans =
+            new TreeMap<>(Comparator.comparingInt(Key::writer).thenComparingLong(Key::zxid));
+
+    private record Key(int writer, long zxid) {}
+
+    /**
+     * @param writer unknown also for a series of commands that each have their own session
+     * @param batch the size of the largest transaction
+     * @param bulk whether any transaction is too large for a routine
+     */
+    record Event(Span span, int writer, int batch, boolean bulk) {
+        static Event of(int writer, List<Span> spans) {
+            return new Event(
+                    spans.stream().reduce(Span::plus).orElseThrow(),
+                    writer,
+                    spans.stream().mapToInt(Span::size).max().orElseThrow(),
+                    spans.stream().anyMatch(Span::isBulk));
+        }
+    }
 
     /** The newest transaction that did not fit; null if all did. */
     @Nullable Moment dropped;
@@ -50,14 +72,15 @@ final class Bursts {
             boolean reaped,
             long dataBytes,
             int parent,
-            long created) {
+            long created,
+            int writer) {
         static Span change(Moment at) {
-            return new Span(at, at, 1, 0, false, false, false, 0, 0, 0);
+            return new Span(at, at, 1, 0, false, false, false, 0, 0, 0, UndoRecords.UNKNOWN_WRITER);
         }
 
         /** What to add to this delete once a later one of its path is known, which accounts for the missing znode. */
         Span superseded() {
-            return new Span(first, last, 0, -missing, root, directories, reaped, 0, parent, created);
+            return new Span(first, last, 0, -missing, root, directories, reaped, 0, parent, created, writer);
         }
 
         Span plus(Span later) {
@@ -71,7 +94,12 @@ final class Bursts {
                     reaped && later.reaped,
                     dataBytes + later.dataBytes,
                     later.parent,
-                    Math.min(created, later.created));
+                    Math.min(created, later.created),
+                    writer);
+        }
+
+        private Key key() {
+            return new Key(writer, first.zxid());
         }
 
         /** The size of the transaction. Only small ones are merged. */
@@ -99,44 +127,85 @@ final class Bursts {
         if (dropped != null && zxid <= dropped.zxid()) {
             return;
         }
-        Map.Entry<Long, Span> floor = spans.floorEntry(zxid);
-        spans.merge(floor != null && floor.getValue().last.zxid() >= zxid ? floor.getKey() : zxid, record, Span::plus);
+        Map.Entry<Key, Span> floor = spans.floorEntry(record.key());
+        boolean inside = floor != null
+                && floor.getKey().writer == record.writer
+                && floor.getValue().last.zxid() >= zxid;
+        spans.merge(inside ? floor.getKey() : record.key(), record, Span::plus);
         if (spans.size() > SPANS_MAX) {
             compact();
         }
     }
 
+    private List<Span> oldest(int count) {
+        return spans.values().stream().sorted(BY_END).limit(count).toList();
+    }
+
     private void compact() {
-        Span open = null;
-        for (Span span : spans.values().stream().limit(SPANS_MAX / 2).toList()) {
-            if (open != null && open.isContinuedBy(span) && !open.isBulk() && !span.isBulk()) {
-                open = open.plus(span);
-                spans.remove(span.first.zxid());
-                spans.put(open.first.zxid(), open);
-            } else {
-                open = span;
+        Map<Integer, Span> open = new HashMap<>();
+        for (Span span : oldest(SPANS_MAX / 2)) {
+            Span before = open.put(span.writer, span);
+            if (before != null && before.isContinuedBy(span) && !before.isBulk() && !span.isBulk()) {
+                Span both = before.plus(span);
+                spans.remove(span.key());
+                spans.put(both.key(), both);
+                open.put(span.writer, both);
+            }
+            if (span.root) {
+                open.clear();
             }
         }
-        while (spans.size() > SPANS_MAX * 3 / 4) {
-            dropped = spans.pollFirstEntry().getValue().last;
+        for (Span span : oldest(Math.max(0, spans.size() - SPANS_MAX * 3 / 4))) {
+            spans.remove(span.key());
+            dropped = span.last;
         }
     }
 
-    /** Returns the events, newest first. */
-    List<Span> events() {
-        List<Span> all = new ArrayList<>(spans.values());
-        List<Span> events = new ArrayList<>();
-        int end = all.size();
-        for (int start = end - 1; start >= 0; start--) {
-            if (start > 0 && all.get(start - 1).isContinuedBy(all.get(start))) {
-                continue;
+    /** Returns the events by their ends, newest first. */
+    List<Event> events() {
+        Map<Integer, Integer> transactions = new HashMap<>();
+        spans.values()
+                .forEach(span ->
+                        transactions.merge(span.writer, span.first.equals(span.last) ? 1 : span.count, Integer::sum));
+        List<Event> events = new ArrayList<>();
+        Map<Integer, List<Span>> open = new HashMap<>();
+        for (Span span : oldest(spans.size())) {
+            // A shell loop has a new session for each delete.
+            int writer = span.isBulk() || transactions.getOrDefault(span.writer, 0) > 1
+                    ? span.writer
+                    : UndoRecords.UNKNOWN_WRITER;
+            List<Span> burst = open.computeIfAbsent(writer, first -> new ArrayList<>());
+            if (!burst.isEmpty() && !burst.get(burst.size() - 1).isContinuedBy(span)) {
+                split(writer, burst, events);
+                burst.clear();
             }
-            while (end > start) {
-                int from = start + Routines.startOfLastEvent(all.subList(start, end));
-                Span event = all.subList(from, end).stream().reduce(Span::plus).orElseThrow();
-                boolean emptied = !event.root && !events.isEmpty() && events.get(events.size() - 1).reaped;
-                events.add(emptied ? event.plus(events.remove(events.size() - 1)) : event);
-                end = from;
+            burst.add(span);
+            if (span.root) {
+                open.forEach((each, ended) -> split(each, ended, events));
+                open.clear();
+            }
+        }
+        open.forEach((writer, burst) -> split(writer, burst, events));
+        events.sort(Comparator.comparing(Event::span, BY_END.reversed()));
+        return withReapedContainers(events);
+    }
+
+    private static void split(int writer, List<Span> burst, List<Event> events) {
+        for (int end = burst.size(); end > 0; ) {
+            int from = Routines.startOfLastEvent(burst.subList(0, end));
+            events.add(Event.of(writer, burst.subList(from, end)));
+            end = from;
+        }
+    }
+
+    private static List<Event> withReapedContainers(List<Event> newestFirst) {
+        List<Event> events = new ArrayList<>();
+        for (Event event : newestFirst) {
+            Span later = events.isEmpty() ? null : events.get(events.size() - 1).span;
+            if (later != null && later.reaped && !event.span.root && event.span.first.zxid() < later.first.zxid()) {
+                events.set(events.size() - 1, new Event(event.span.plus(later), event.writer, event.batch, event.bulk));
+            } else {
+                events.add(event);
             }
         }
         return events;

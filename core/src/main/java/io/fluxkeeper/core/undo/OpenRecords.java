@@ -87,9 +87,9 @@ final class OpenRecords {
         return sum;
     }
 
-    void add(Moment replaced, String path, Znode znode, Tier tier, boolean deleted) {
+    void add(Moment replaced, String path, Znode znode, Tier tier, boolean deleted, int writer) {
         int from = out.size();
-        UndoRecords.write(out, replaced, path, znode, tier, deleted);
+        UndoRecords.write(out, replaced, path, znode, tier, deleted, writer);
         added(path, tier, from, UndoRecords.blobBytesOf(znode));
     }
 

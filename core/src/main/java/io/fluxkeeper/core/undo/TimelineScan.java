@@ -213,7 +213,8 @@ public final class TimelineScan implements UndoScan {
                 record.path().equals(top)
                         ? 0
                         : ZnodeTree.parentOf(record.path()).hashCode(),
-                job ? znode.czxid().value() : 0);
+                job ? znode.czxid().value() : 0,
+                record.writer());
         if (record.isDelete()) {
             countDelete(pathHash, delete);
         }
@@ -298,15 +299,21 @@ public final class TimelineScan implements UndoScan {
                 fronts.put(lost.zxid(), lost.timeMillis());
             }
         });
-        List<Bursts.Span> all = bursts.events();
-        Stream<Bursts.Span> largest = all.stream()
-                .sorted(Comparator.comparingInt(Bursts.Span::missing)
-                        .thenComparingInt(Bursts.Span::count)
-                        .reversed());
-        return Stream.of(all.stream(), largest, all.stream().filter(Bursts.Span::root))
-                .flatMap(spans -> spans.limit(EVENTS_MAX))
+        List<Bursts.Event> all = bursts.events();
+        Stream<Bursts.Event> largest = all.stream()
+                .sorted(Comparator.comparing(
+                        Bursts.Event::span,
+                        Comparator.comparingInt(Bursts.Span::missing)
+                                .thenComparingInt(Bursts.Span::count)
+                                .reversed()));
+        return Stream.of(
+                        all.stream(),
+                        largest,
+                        all.stream().filter(event -> event.span().root()))
+                .flatMap(events -> events.limit(EVENTS_MAX))
                 .distinct()
-                .map(span -> {
+                .map(event -> {
+                    Bursts.Span span = event.span();
                     Moment first = span.first();
                     Map.Entry<Long, Long> loss = lossBefore(span, losses);
                     return new PastEvent(
@@ -319,7 +326,8 @@ public final class TimelineScan implements UndoScan {
                             span.missing(),
                             span.root(),
                             loss != null && first.timeMillis() - loss.getValue() <= Bursts.PAUSE_MILLIS
-                                    || adjoins(span, fronts));
+                                    || adjoins(span, fronts),
+                            deletion ? Beginnings.earliest(event, all, top) : null);
                 });
     }
 

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.store.StateChange;
@@ -67,6 +68,7 @@ public final class UndoLog implements TreePlan.Replacements {
     private long zxid;
     private long timeMillis;
     private long copiedBytes;
+    private int writer;
 
     public UndoLog(Hash hashes) {
         this.hashes = hashes;
@@ -168,6 +170,11 @@ public final class UndoLog implements TreePlan.Replacements {
         }
     }
 
+    /** Names the session of the current transaction; null if it has none. */
+    public void writtenBy(@Nullable SessionId session) {
+        writer = session == null ? UndoRecords.UNKNOWN_WRITER : UndoRecords.writerOf(session);
+    }
+
     private Moment now() {
         return new Moment(zxid, timeMillis);
     }
@@ -210,7 +217,7 @@ public final class UndoLog implements TreePlan.Replacements {
             dropped.raise(Labels.of(path), now(), false);
             return;
         }
-        open.add(now(), path, before, tier, !before.isSameZnodeAs(after));
+        open.add(now(), path, before, tier, !before.isSameZnodeAs(after), writer);
         fitIntoRoom();
     }
 

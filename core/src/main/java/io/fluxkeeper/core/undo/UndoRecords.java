@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.undo;
 
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.tree.Znode;
@@ -14,13 +15,21 @@ final class UndoRecords {
     /** Set in a record's tag if the transaction deleted the znode. */
     private static final int DELETED = 1 << 8;
 
+    static final int UNKNOWN_WRITER = 0;
+
+    /** The tag of a delete has a hash of its session from this bit on. */
+    private static final int WRITER_SHIFT = 9;
+
+    /** The largest prime that fits those bits. */
+    private static final int WRITERS = 4_194_301;
+
     private final byte[] bytes;
     private final BinaryReader in;
     private int from;
     private int znodeAt;
     private int blobBytes;
 
-    /** The code of the tier, and {@link #DELETED}; 0 in a record of semantics version 7. */
+    /** The code of the tier, {@link #DELETED} and the writer; 0 in a record of semantics version 7. */
     private int tag;
 
     private Moment replaced = new Moment(0, 0);
@@ -34,15 +43,20 @@ final class UndoRecords {
         this.in = new BinaryReader(bytes, from, to - from);
     }
 
-    static void write(BinaryWriter out, Moment replaced, String path, Znode znode, Tier tier, boolean deleted) {
+    static void write(
+            BinaryWriter out, Moment replaced, String path, Znode znode, Tier tier, boolean deleted, int writer) {
         int start = out.size();
         replaced.writeTo(out.writeInt(0));
         if (tier != Tier.UNRANKED) {
-            out.writeInt(-(tier.code | (deleted ? DELETED : 0)));
+            out.writeInt(-(tier.code | (deleted ? DELETED | writer << WRITER_SHIFT : 0)));
         }
         out.writeInt(blobBytesOf(znode)).writeString(path);
         znode.writeTo(out);
         out.setInt(start, out.size() - start - Integer.BYTES);
+    }
+
+    static int writerOf(SessionId session) {
+        return 1 + Math.floorMod(session.value() * 0x9e3779b97f4a7c15L, WRITERS);
     }
 
     static int blobBytesOf(Znode znode) {
@@ -77,12 +91,17 @@ final class UndoRecords {
     }
 
     Tier tier() {
-        return Tier.ofCode((char) (tag & ~DELETED));
+        return Tier.ofCode((char) (tag & (DELETED - 1)));
     }
 
     /** Whether the transaction deleted the znode. A record of {@link Tier#UNRANKED} does not tell, and returns false. */
     boolean isDelete() {
         return (tag & DELETED) != 0;
+    }
+
+    /** A hash of the session that deleted the znode, or {@link #UNKNOWN_WRITER}. */
+    int writer() {
+        return tag >>> WRITER_SHIFT;
     }
 
     String path() {

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
@@ -10,6 +11,7 @@ import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -70,6 +72,7 @@ class TimelineTest {
         peer.delete("/app");
 
         assertThat(counts()).containsExactly(451, 20);
+        assertThat(deletions(Identity.SUPER).get(0).earliest() != null).isEqualTo(batch < 100);
         assertThat(deletions(Identity.SUPER)).noneMatch(PastEvent::truncated);
     }
 
@@ -106,6 +109,47 @@ class TimelineTest {
         peer.delete("/app");
 
         assertThat(counts()).containsExactly(61);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 150", "7, 6000", "8, 150", "8, 6000"})
+    void aSlowStartOrAPauseLeavesTheBeginningInDoubt(int version, long pauseMillis) {
+        peer = new UndoHarness(version, 128 << 20);
+        fill("/app/a", 10, "");
+        fill("/app/b", 30, "");
+        Zxid first = new Zxid(peer.store.zxid.value() + 1);
+        delete("/app/a", 10, 1, pauseMillis);
+        delete("/app/b", 30, 1, 1);
+        peer.delete("/app");
+
+        assertThat(deletions(Identity.SUPER).get(0).earliest()).isEqualTo(first);
+    }
+
+    @Test
+    void interleavedSessionsAreToldApartBeyondWhatTheScanHolds() {
+        fill("/app/jobs/", 10_000, "");
+        fill("/app/n", 9_000, "");
+        SessionId worker = peer.store.open();
+        SessionId admin = peer.store.open();
+        for (int i = 0; i < 10_000; i++) {
+            peer.store.write(worker, i + 1, i, StateHarness.delete("/app/jobs/" + i, -1));
+            int own = i - 1_000;
+            if (own >= 0) {
+                peer.store.write(admin, own + 1, own, StateHarness.delete("/app/n" + own, -1));
+            }
+        }
+
+        assertThat(counts()).containsExactly(9_000, 10_000);
+        assertThat(deletions(Identity.SUPER)).noneMatch(event -> event.truncated() || event.earliest() != null);
+    }
+
+    @Test
+    void aShellLoopIsOneDeletion() {
+        fill("/app/n", 10, "");
+        IntStream.range(0, 10)
+                .forEach(i -> peer.store.write(peer.store.open(), 1, 0, StateHarness.delete("/app/n" + i, -1)));
+
+        assertThat(counts()).containsExactly(10);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
+import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.List;
 import java.util.Optional;
@@ -16,11 +17,8 @@ import reactor.core.publisher.Mono;
  * @param truncated whether the deletion may have begun earlier, in a part of the past that is not kept
  */
 public record Deletion(Zxid first, Zxid last, boolean truncated) {
-    /** The root's deletion is not the obvious one if another has followed it after this time. */
+    /** Deletions that are this close may have the same cause. */
     private static final long RECENT_MILLIS = 600_000;
-
-    /** Deletions that are this close were told apart by their shape, and not by a pause. */
-    private static final long ADJOINING_MILLIS = 5_000;
 
     public Deletion {
         if (first.equals(Zxid.ZERO) || first.isAfter(last)) {
@@ -53,7 +51,7 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
 
     /**
      * Returns the deletion that a user means who names none: that of the root, or else the latest. Empty if there is none, or if another
-     * may just as well be meant.
+     * may just as well be meant, or if its beginning is in doubt.
      */
     public static Optional<PastEvent> obvious(List<PastEvent> timeline) {
         List<PastEvent> deletions =
@@ -62,10 +60,12 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
                 deletions.stream().takeWhile(event -> !event.root()).toList();
         Optional<PastEvent> root = deletions.stream().skip(later.size()).findFirst();
         if (later.isEmpty() || root.isPresent() && root.get().missing() > 0) {
-            return root.filter(event -> later.stream().noneMatch(other -> rivalsRoot(other, event)));
+            return root.filter(
+                    event -> event.earliest() == null && later.stream().noneMatch(other -> rivalsRoot(other, event)));
         }
         return Optional.of(later.get(0))
-                .filter(latest -> later.stream().noneMatch(other -> rivalsLatest(other, latest)));
+                .filter(latest -> latest.earliest() == null
+                        && later.stream().skip(1).noneMatch(other -> rivalsLatest(other, latest)));
     }
 
     private static boolean rivalsRoot(PastEvent later, PastEvent root) {
@@ -73,16 +73,25 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
                 || later.missing() > 0 && later.timeMillis() - root.endMillis() > RECENT_MILLIS;
     }
 
-    /** A latest deletion that is slower than the one just before it may be a routine that has outlasted the accident. */
+    /** The latest deletion may be a routine that has outlasted the accident. */
     private static boolean rivalsLatest(PastEvent earlier, PastEvent latest) {
         return earlier.missing() > latest.count()
-                || earlier.missing() > 0
-                        && latest.timeMillis() - earlier.endMillis() <= ADJOINING_MILLIS
-                        && millisPerZnode(earlier) < millisPerZnode(latest);
+                || earlier.missing() > 0 && latest.timeMillis() - earlier.endMillis() <= RECENT_MILLIS;
     }
 
-    private static long millisPerZnode(PastEvent event) {
-        return (event.endMillis() - event.timeMillis()) / event.count();
+    /** Returns the point just before the latest deletion of a subtree's root. Fails if that point is not kept, or in doubt. */
+    public static Mono<PointInTime> beforeRoot(PastPages pages) {
+        return ofRoot(pages, null).map(event -> {
+            if (event.earliest() != null) {
+                throw new RefusedException(ServerReply.Refused.at(
+                        event.last(),
+                        ErrorCode.PAST_INCOMPLETE,
+                        pages.path().value(),
+                        "the deletion of " + pages.path() + " may have begun at zxid " + event.earliest() + " or at "
+                                + event.first() + "; pick a point from its timeline"));
+            }
+            return event.before();
+        });
     }
 
     /**

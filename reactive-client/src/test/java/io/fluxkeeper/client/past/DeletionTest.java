@@ -19,7 +19,8 @@ class DeletionTest {
                 count,
                 missing,
                 root,
-                false);
+                false,
+                null);
     }
 
     @Test
@@ -49,6 +50,6 @@ class DeletionTest {
         assertThat(Deletion.obvious(List.of(deletion(101, 200, 500, 500, false), accident)))
                 .isEmpty();
         assertThat(Deletion.obvious(List.of(accident, deletion(1, 99, 100, 100, false))))
-                .contains(accident);
+                .isEmpty();
     }
 }

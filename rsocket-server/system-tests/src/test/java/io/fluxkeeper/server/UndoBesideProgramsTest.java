@@ -19,6 +19,7 @@ import io.fluxkeeper.server.operator.CommandLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -119,6 +120,74 @@ class UndoBesideProgramsTest {
         assertThat(run(0, "history --timeline /draining"))
                 .contains("20 znodes deleted", "13 znodes deleted, 0 still missing", "1 change");
         assertThat(run(0, "revert /draining --undelete --yes")).contains("Nothing to revert");
+    }
+
+    @Test
+    void aFastDrainByAnotherClientIsNoPartOfTheAccident() {
+        fill("/fast/jobs", 30, "job");
+        FluxkeeperClient other = peer.client();
+        deleteOneByOne("/fast/jobs", 20);
+        IntStream.range(20, 30)
+                .forEach(i -> other.raw().delete("/fast/jobs/" + i).block(SOON));
+        other.raw().delete("/fast/jobs").then(other.raw().delete("/fast")).block(SOON);
+
+        run(0, "revert /fast --undelete --yes");
+
+        assertThat(peer.children("/fast/jobs")).hasSize(10);
+    }
+
+    @Test
+    void aDeleteThatPausedIsNotRestoredFromItsTail() {
+        fill("/paused", 10, "");
+        deleteOneByOne("/paused", 4);
+        Flux.range(4, 6)
+                .delaySubscription(Duration.ofMillis(5_200))
+                .concatMap(i -> client.raw().delete("/paused/" + i))
+                .blockLast(SOON.plusSeconds(6));
+        client.raw().delete("/paused").block(SOON);
+
+        String choice = run(1, "revert /paused --undelete --yes");
+        assertThatThrownBy(() ->
+                        client.raw().beforeDeletion("/paused", Instant.EPOCH).block(SOON))
+                .hasMessageContaining("may have begun");
+        run(
+                0,
+                "revert /paused --undelete --yes "
+                        + choice.substring(choice.lastIndexOf("--deletion")).strip());
+
+        assertThat(peer.children("/paused")).hasSize(10);
+    }
+
+    @Test
+    void theCommandThatARecursiveDeletePrintsKeepsNewerWork() {
+        fill("/halted", 1_100, "");
+        put("/halted/0/closed", "");
+        run(0, "--auth=anna:secret setacl /halted/0 auth::cdrwa");
+        String printed = run(1, "delete -r /halted")
+                .lines()
+                .filter(line -> line.contains("to undo this"))
+                .findFirst()
+                .orElseThrow();
+        put("/halted/newer", "");
+
+        run(0, "--auth=anna:secret " + printed.substring(printed.indexOf("revert /halted")) + " --yes");
+
+        assertThat(peer.children("/halted").size()).isEqualTo(1_101);
+    }
+
+    @Test
+    void aRevokedUserDoesNotRegainAnUndeletedChild() {
+        String anna = "--auth=anna:secret ";
+        put("/revoked/deep/child", "secret");
+        run(0, anna + "setacl -R /revoked auth::cdrwa,ip:127.0.0.1:r");
+        run(0, "get /revoked/deep/child");
+        run(0, anna + "delete -r /revoked/deep");
+        run(0, anna + "setacl -R /revoked auth::cdrwa");
+
+        run(0, anna + "revert /revoked --undelete --yes");
+
+        run(0, anna + "get /revoked/deep/child");
+        run(1, "get /revoked/deep/child");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
 import io.fluxkeeper.core.Zxid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run of transactions that deleted or changed znodes of a subtree: one line of its timeline.
@@ -12,6 +13,7 @@ import io.fluxkeeper.core.Zxid;
  * @param missing how many of the deleted paths do not exist now, and were not deleted again later
  * @param root whether the subtree's root was deleted
  * @param truncated whether the event may have begun earlier, in a part of the past that is not kept
+ * @param earliest if earlier deletions may belong to the same accident, their first transaction; otherwise null
  */
 public record PastEvent(
         boolean deletion,
@@ -22,7 +24,8 @@ public record PastEvent(
         int count,
         int missing,
         boolean root,
-        boolean truncated) {
+        boolean truncated,
+        @Nullable Zxid earliest) {
     /** The point just before the event. */
     public PointInTime before() {
         return PointInTime.of(new Zxid(first.value() - 1));

@@ -220,12 +220,18 @@ final class RevertCommand extends ServiceCommand {
             console.printError(
                     "nothing was reverted, because more than one deletion in " + path + " may be meant; pick one:");
             Timeline.lines(all).forEach(console::printError);
+            all.stream()
+                    .filter(event -> event.earliest() != null)
+                    .findFirst()
+                    .ifPresent(event -> console.printError("the deletion " + Deletion.of(event)
+                            + " may have begun earlier; to undelete it from there, add --deletion "
+                            + new Deletion(Objects.requireNonNull(event.earliest()), event.last(), false)));
             return false;
         }
         deletion = Deletion.of(chosen);
         console.printError("undeleting " + Timeline.time(chosen) + ", " + Timeline.describe(chosen));
         all.stream()
-                .filter(other -> chosen.first().isAfter(other.last())
+                .filter(other -> chosen.first().isAfter(other.first())
                         && other.missing() > 0
                         && chosen.timeMillis() - other.endMillis() < NEARBY_MILLIS)
                 .findFirst()
@@ -238,6 +244,13 @@ final class RevertCommand extends ServiceCommand {
                 .ifPresent(other -> console.printError("WARNING: this leaves out a later deletion ("
                         + Timeline.time(other) + ", " + Timeline.describe(other)
                         + "); to undelete that one, add --deletion " + Deletion.of(other)));
+        if (all.stream()
+                .anyMatch(other -> other.missing() > 0
+                        && other.last().isAfter(chosen.first())
+                        && chosen.last().isAfter(other.last()))) {
+            console.printError(
+                    "WARNING: this also brings back what other clients deleted in " + path + " during that deletion");
+        }
         return true;
     }
 
