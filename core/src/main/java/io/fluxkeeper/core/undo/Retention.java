@@ -81,7 +81,7 @@ final class Retention {
         }
         shares.spare(room.newestBytes());
         Predicate<UndoBlock> unpromised = block -> !block.tier.isPromised(block.last.timeMillis(), nowMillis);
-        Predicate<UndoBlock> old = block -> !shares.isSpared(block, room.bytesMax() / 2);
+        Predicate<UndoBlock> old = block -> !shares.isSpared(block, room.fleetingBytesMax());
         // A limit far below the room, as on a full disk, leaves nothing to spare the newest blocks with.
         boolean spares = !tooMany && weightMax >= room.newestBytes();
         UndoBlock victim = shares.victim(spares ? unpromised.and(old) : unpromised);

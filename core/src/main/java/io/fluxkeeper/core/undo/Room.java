@@ -100,6 +100,11 @@ final class Room extends SmallRow {
         return limit == 0 ? BASE_BYTES / 2 + accidentBytes() : Math.min(limit / 2 + accidentBytes(), limit - limit / 8);
     }
 
+    /** How much of the newest blocks one tier of fleeting records may claim. By default, a whole tree of them fits. */
+    long fleetingBytesMax() {
+        return limit == 0 ? bytesMax() / 2 : limit / 4;
+    }
+
     long blocksMax() {
         return SealedBlocks.ENTRIES_MAX + Math.max(znodes, earlierZnodes) / ZNODES_PER_BLOCK;
     }
