@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
  */
 public final class ApplicationShutdown {
     /** How long a consumer waits for the client to close. It then goes on, because the shutdown may be waiting for its jobs. */
-    static final Duration WAIT_MAX = Duration.ofMinutes(1);
+    public static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
     /** One step for each running consumer. */
     private final Set<Mono<Void>> pauses = ConcurrentHashMap.newKeySet();
@@ -39,7 +39,7 @@ public final class ApplicationShutdown {
         return Mono.defer(() -> Mono.when(List.copyOf(pauses)));
     }
 
-    boolean hasBegun() {
+    public boolean hasBegun() {
         return begun;
     }
 

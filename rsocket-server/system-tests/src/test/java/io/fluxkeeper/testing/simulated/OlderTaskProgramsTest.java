@@ -14,6 +14,7 @@ import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.task.Progress;
+import io.fluxkeeper.client.recipe.work.ApplicationShutdown;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +130,24 @@ class OlderTaskProgramsTest {
             ensemble.runUntil(worker::isDone);
 
             assertThat(ensemble.await(RUN.progress(client).next())).isEqualTo(new Progress(3, 2, 0));
+        });
+    }
+
+    @Test
+    void aShutdownUsesUpNoAttemptsOfTasksOnPages() {
+        simulate((ensemble, client) -> {
+            ensemble.await(submitByPage(client));
+            FluxkeeperClient own = ensemble.client();
+            ApplicationShutdown.of(own).begin();
+            RUN.work(own, WORKER, task -> Mono.error(new IllegalStateException("the pool is closed")))
+                    .onErrorComplete()
+                    .subscribe();
+            ensemble.runFor(ofSeconds(10));
+            ensemble.await(own.close());
+
+            ensemble.await(RUN.work(client, WORKER, task -> Mono.just(task.failures())));
+
+            assertThat(ensemble.await(RUN.results(client).collectList())).containsExactly(0, 0, 0);
         });
     }
 
