@@ -120,9 +120,11 @@ async function revert() {
 
 /**
  * Opens the preview that restores a deleted subtree. The peer finds all transactions of the delete, because the
- * transaction that deleted the znode itself, `zxid`, may be only the last of many.
+ * transaction that deleted the znode itself, `zxid`, may be only the last of many. If its start is in doubt, only the
+ * timeline opens, for the user to pick.
  */
 export async function openBeforeDeletion(path, zxid) {
-  const { deletion } = await undo.inTurn(() => get("deletion", zxid ? { path, zxid } : { path }));
+  const { deletion } = await undo.inTurn(() => get("deletion", zxid ? { path, zxid } : { path }))
+    .catch(error => (error.details?.extended ? {} : Promise.reject(error)));
   openPast(path, deletion);
 }

@@ -24,6 +24,9 @@ export async function show(path, open) {
 export async function warningsAbout(deletion) {
   const items = await latest.then(reply => reply.items, () => []);
   const chosen = items.findIndex(event => event.deletion === deletion);
+  if (items[chosen]?.extended) {
+    return ["this deletion may have begun earlier, and only its last part is restored; the timeline also offers the earlier deletes"];
+  }
   const missing = chosen < 0 ? 0 : items.slice(chosen + 1)
     .filter(event => event.deletion && items[chosen].timeMillis - event.timeMillis < NEARBY_MILLIS)
     .reduce((sum, event) => sum + event.missing, 0);
@@ -32,11 +35,14 @@ export async function warningsAbout(deletion) {
 
 const hint = text => createElement("li", text, { class: "hint" });
 
-function row(path, { deletion, before, timeMillis, count, missing, truncated }) {
+function row(path, { deletion, extended, before, timeMillis, count, missing, truncated }) {
   const what = deletion
     ? `${counted(count, "znode")} deleted${missing < count ? `, ${number(missing)} still missing` : ""}`
     : counted(count, "change");
-  const text = `${time(timeMillis)}, ${truncated ? "at least " : ""}${what}`;
-  const action = deletion ? "Undelete" : "Revert to before this";
-  return createElement("li", [text, " ", button(`${action} …`, `${action}: ${text}`, () => openPast(path, deletion ?? before))]);
+  const text = `${time(timeMillis)}, ${truncated ? "at least " : ""}${what}${extended ? "; this may have begun earlier" : ""}`;
+  const choice = (action, at) => [" ", button(`${action} …`, `${action}: ${text}`, () => openPast(path, at))];
+  const choices = extended
+    ? [...choice("Undelete with the earlier deletes", extended), ...choice("Undelete only these", deletion)]
+    : choice(deletion ? "Undelete" : "Revert to before this", deletion ?? before);
+  return createElement("li", [text, ...choices]);
 }

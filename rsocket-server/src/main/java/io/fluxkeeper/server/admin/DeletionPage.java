@@ -2,6 +2,7 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -11,6 +12,8 @@ import reactor.core.publisher.Mono;
 /** {@code /deletion?path=/a&zxid=4:17}: the point before the deletion of a subtree began. */
 public record DeletionPage(LocalPast past) implements AdminEndpoint {
     private record Found(String path, String at, long znodes, String deletion) {}
+
+    private record InDoubt(String error, String extended) {}
 
     @Override
     public Duration timeout() {
@@ -26,13 +29,19 @@ public record DeletionPage(LocalPast past) implements AdminEndpoint {
             throw new AdminRequestException("zxid must be that of the transaction that deleted " + path);
         }
         return past.exclusively(() -> LocalPast.bounded(Deletion.ofRoot(past.pages(path), deleted)))
-                .map(start -> AdminResponse.json(new Found(
-                        path.value(),
-                        PastJson.point(start.before()),
-                        start.count(),
-                        Deletion.of(start).toString())))
+                .map(event -> response(path, event))
                 .switchIfEmpty(Mono.error(() -> new AdminRequestException(
                         HttpResponseStatus.NOT_FOUND,
                         "found no deletion of " + path + " in its past; choose a point at which it existed")));
+    }
+
+    private static AdminResponse response(ZnodePath path, PastEvent event) {
+        String range = Deletion.of(event).toString();
+        String extended = PastJson.extendedRange(event);
+        if (extended == null) {
+            return AdminResponse.json(new Found(path.value(), PastJson.point(event.before()), event.count(), range));
+        }
+        String error = "the deletion of " + path + " may have begun earlier; pick " + range + " or " + extended;
+        return AdminResponse.json(HttpResponseStatus.CONFLICT, new InDoubt(error, extended));
     }
 }

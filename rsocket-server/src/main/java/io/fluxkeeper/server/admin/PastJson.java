@@ -41,6 +41,7 @@ final class PastJson {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("before", point(event.before()));
         json.put("deletion", event.deletion() ? range : null);
+        json.put("extended", extendedRange(event));
         json.put("timeMillis", event.timeMillis());
         json.put("endMillis", event.endMillis());
         json.put("count", event.count());
@@ -48,6 +49,11 @@ final class PastJson {
         json.put("root", event.root());
         json.put("truncated", event.truncated());
         return json;
+    }
+
+    /** The range of a deletion with the earlier ones that may belong to it; null if its start is not in doubt. */
+    static @Nullable String extendedRange(PastEvent event) {
+        return event.earliest() == null ? null : event.earliest() + "-" + event.last();
     }
 
     /** @param compared whether the entry was read with its changes, and so describes the current znode too */

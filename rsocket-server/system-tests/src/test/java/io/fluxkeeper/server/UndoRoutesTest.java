@@ -153,6 +153,26 @@ class UndoRoutesTest {
     }
 
     @Test
+    void aDeleteThatPausedIsNotOfferedFromItsTail() throws IOException {
+        fill("/paused", 10);
+        Flux.range(0, 4)
+                .concatWith(Flux.range(4, 6).delaySubscription(Duration.ofMillis(5_200)))
+                .concatMap(i -> client.raw().delete("/paused/" + i), 0)
+                .blockLast(SOON.plusSeconds(6));
+        client.raw().delete("/paused").block(SOON);
+
+        String extended =
+                expect(409, "GET", "/deletion?path=/paused").get("extended").asText();
+
+        assertThat(get("/past?path=/paused&timeline=1").at("/items/0/extended").asText())
+                .isEqualTo(extended);
+        assertThat(get("/revert?path=/paused&deletion=" + extended)
+                        .at("/counts/CREATE")
+                        .asInt())
+                .isEqualTo(11);
+    }
+
+    @Test
     void tenThousandProtectedZnodesComeBackFromBeforeTheirDeleteBegan() throws IOException {
         fill("/many", 10_000);
 

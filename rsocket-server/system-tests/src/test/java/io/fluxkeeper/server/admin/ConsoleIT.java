@@ -682,6 +682,23 @@ class ConsoleIT {
     }
 
     @Test
+    void theUserPicksTheStartOfADeleteThatPaused() throws Exception {
+        createChildren("/paused", 5);
+        client.raw().delete("/paused/item-0").block(SOON);
+        Flux.range(1, 4)
+                .delaySubscription(Duration.ofMillis(5_200))
+                .concatMap(i -> client.raw().delete("/paused/item-" + i))
+                .blockLast(SOON.plusSeconds(6));
+        client.raw().delete("/paused").block(SOON);
+        browser.run("location.hash = '#/znodes/paused'");
+        browser.awaitText("#gone", "Restore this znode");
+        browser.click("#restore-deleted");
+        browser.awaitText("#events", "may have begun earlier");
+        browser.click("#events button[aria-label^='Undelete with']");
+        browser.awaitText("#plan", "create 6 znodes");
+    }
+
+    @Test
     void thePreviewOfAnUndeleteNamesTheDeletionJustBeforeIt() throws Exception {
         createChildren("/twice", 5);
         client.raw().deleteSubtree("/twice").blockLast(SOON);
