@@ -110,13 +110,34 @@ final class PastModel {
                 return;
             }
             List<Acl> acl = then.acl;
-            for (Node other : Arrays.asList(lastVersionOf(path, then), now.get(path))) {
+            Node guard = strictness == null || now.containsKey(path) ? null : closingAncestor(path, then, strictness);
+            for (Node other : Arrays.asList(lastVersionOf(path, then), now.get(path), guard)) {
                 acl = strictness != null && other != null && strictness.compare(other.acl, acl) > 0 ? other.acl : acl;
             }
             String kind = after.containsKey(path) ? now.get(path).kind : then.kind;
             after.put(path, new Node(then.data, acl, kind, Zxid.ZERO, 0).text());
         });
         return after;
+    }
+
+    /** The nearest existing ancestor of a deleted znode, if it has been a more open directory since the delete. */
+    private @Nullable Node closingAncestor(ZnodePath path, Node deleted, Comparator<List<Acl>> strictness) {
+        ZnodePath nearest = path.parent();
+        while (nearest != null && !tree.containsKey(nearest)) {
+            nearest = nearest.parent();
+        }
+        Node ancestor = nearest == null ? null : tree.get(nearest);
+        for (int copy = copies.size() - 1; ancestor != null && copy >= 0; copy--) {
+            Node former = copies.get(copy).tree.get(nearest);
+            if (former != null && former.creates != 0 && strictness.compare(former.acl, ancestor.acl) < 0) {
+                return ancestor;
+            }
+            Node own = copies.get(copy).tree.get(path);
+            if (own != null && own.czxid.equals(deleted.czxid)) {
+                break;
+            }
+        }
+        return null;
     }
 
     /** The last version of a znode, as opposed to later znodes at its path. */

@@ -225,7 +225,10 @@ final class RandomChanges {
                 .as("a second revert")
                 .isZero();
         if (before != null) {
-
+            PastModel.Node root = actual.get(top);
+            if (root != null && root.czxid().isAfter(before)) { // raises the parent's counter
+                model.create(top, root.data(), root.acl(), root.kind(), root.czxid());
+            }
             model.tree.keySet().removeIf(top::contains);
             model.tree.putAll(actual);
             model.commit(before.next(), null);
