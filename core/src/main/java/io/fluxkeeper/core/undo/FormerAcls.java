@@ -2,6 +2,7 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.PackedAcl;
 import java.util.HashMap;
 import java.util.List;
@@ -42,17 +43,17 @@ final class FormerAcls {
 
     private static boolean revokes(List<Acl> own, List<Acl> former, @Nullable List<Acl> now) {
         return Stream.concat(own.stream(), former.stream())
-                .map(entry -> List.of(entry.identity()))
-                .anyMatch(who -> {
-                    for (int permission = 1; permission <= Acl.ALL; permission <<= 1) {
-                        if (!AccessRules.allow(now, permission, who)
-                                && AccessRules.allow(former, permission, who)
-                                && AccessRules.allow(own, permission, who)) {
-                            return true;
-                        }
-                    }
-                    return false;
-                });
+                .map(Acl::identity)
+                .anyMatch(who -> (granted(own, who) & granted(former, who) & ~granted(now, who)) != 0);
+    }
+
+    /** The permissions that an ACL gives to the identity of an entry, which may be a whole network. */
+    static int granted(@Nullable List<Acl> acl, Identity who) {
+        int permissions = 0;
+        for (int permission = 1; permission <= Acl.ALL; permission <<= 1) {
+            permissions |= AccessRules.allow(acl, permission, List.of(who)) ? permission : 0;
+        }
+        return permissions;
     }
 
     /** The approximate heap size. */

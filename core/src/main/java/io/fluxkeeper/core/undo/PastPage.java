@@ -221,7 +221,7 @@ record PastPage(
                 now == null || !request.changed() ? null : describe(now, null, now.creates(), admin),
                 sameData && request.changed(),
                 admin,
-                survivor != null || latest == null ? null : shown((guard == null ? latest : guard).acl(), admin),
+                survivor != null || latest == null ? null : shown(lastAcl(then, latest, guard), admin),
                 then == null || !request.changed()
                         ? null
                         : new PastEntry.Since(
@@ -229,6 +229,24 @@ record PastPage(
                                 Math.max(then.aversion(), versions.highestAversion),
                                 survivor == null ? new Zxid(versions.lastZxid) : null,
                                 now != null && hasIncreased(then, now)));
+    }
+
+    /** The planner sees only the old ACL and this one, so an ancestor's must not hide what the znode revoked before its delete. */
+    private static @Nullable List<Acl> lastAcl(@Nullable Znode then, Znode latest, @Nullable Znode guard) {
+        List<Acl> own = latest.acl();
+        List<Acl> above = guard == null ? null : guard.acl();
+        if (above == null) {
+            return own;
+        } else if (then == null || Objects.equals(then.acl(), own)) {
+            return above;
+        }
+        List<Acl> common = above.stream()
+                .map(entry ->
+                        new Acl(entry.permissions() & FormerAcls.granted(own, entry.identity()), entry.identity()))
+                .toList();
+        List<Acl> granting =
+                common.stream().filter(entry -> entry.permissions() != 0).toList();
+        return granting.isEmpty() ? common : granting; // an empty ACL would be open to all
     }
 
     /** Returns the nearest existing ancestor, if it has revoked one of the znode's permissions since the znode was deleted. */
