@@ -7,6 +7,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertWrite;
@@ -77,7 +78,7 @@ public final class RevertWriter {
                         : Mono.error(conflict("only the other znodes were reverted"))));
     }
 
-    /** Each attempt that fails removes at least one write. */
+    /** Each attempt that fails removes at least one operation. */
     private Mono<Zxid> send(List<RevertWrite> writes) {
         List<RevertWrite> left = new ArrayList<>(writes);
         return Mono.defer(() -> attempt(left)).repeat(() -> !left.isEmpty()).singleOrEmpty();
@@ -104,11 +105,23 @@ public final class RevertWriter {
                     ZnodePath path = ZnodePath.of(operations.get(index).target());
                     boolean orphan =
                             refused.code() == ErrorCode.NO_NODE && operations.get(index) instanceof Operation.Create;
+                    List<RevertWrite> counter =
+                            refused.code() == ErrorCode.NODE_EXISTS ? counterOf(path, operations) : List.of();
                     return leaveOut(
-                            left,
-                            refused.zxid(),
-                            orphan ? Objects.requireNonNull(path.parent())::contains : path::equals);
+                                    left,
+                                    refused.zxid(),
+                                    orphan ? Objects.requireNonNull(path.parent())::contains : path::equals)
+                            .doOnSuccess(none -> left.addAll(0, counter));
                 });
+    }
+
+    /** A directory that another client has created still needs its counter, or it would give out the names of restored children. */
+    private static List<RevertWrite> counterOf(ZnodePath path, List<Operation> operations) {
+        return operations.stream()
+                .filter(operation -> operation instanceof RecipeOperation.Sequence sequence
+                        && sequence.path().equals(path))
+                .map(operation -> new RevertWrite(path, null, List.of(operation), null))
+                .toList();
     }
 
     private Mono<Set<ZnodePath>> changed(List<RevertWrite> writes) {

@@ -72,6 +72,14 @@ class UndoBesideProgramsTest {
                 .value();
     }
 
+    private static void produce(String parent, int count, int bytes) {
+        put(parent, "");
+        Flux.range(0, count)
+                .concatMap(
+                        i -> client.raw().create(parent + "/job-", new byte[bytes], CreateMode.PERSISTENT_SEQUENTIAL))
+                .blockLast(SOON);
+    }
+
     private static void deleteOneByOne(String parent, int count) {
         Flux.range(0, count)
                 .flatMap(i -> client.raw().delete(parent + "/" + i), 16)
@@ -242,6 +250,74 @@ class UndoBesideProgramsTest {
         put("/epoch", "created again");
         run(0, "revert /epoch --yes --to " + first);
         assertThat(client.raw().exists("/epoch").block(SOON).version()).isEqualTo(9);
+    }
+
+    @Test
+    void aProducerDoesNotTakeTheNameOfAJobThatIsStillToBeRestored() {
+        produce("/produced", 10, 8_000);
+        Zxid good = client.lastSeen();
+        run(0, "delete -r /produced");
+        client.asOf(good)
+                .previewRevert("/produced")
+                .flatMapMany(Revert::applyWithProgress)
+                .blockFirst(SOON);
+
+        produce("/produced", 1, 1);
+        run(0, "revert /produced --undelete --yes");
+
+        assertThat(peer.children("/produced")).hasSize(11);
+    }
+
+    @Test
+    void aJobWhoseNameWasGivenOutAgainIsReportedAsLeftOut() {
+        produce("/renamed", 3, 1);
+        run(0, "delete -r /renamed");
+        produce("/renamed", 1, 2);
+
+        assertThat(run(1, "revert /renamed --undelete --yes")).contains("Partly reverted", "/renamed/job-0000000000");
+    }
+
+    @Test
+    void aDirectoryThatIsCreatedAfterThePreviewStillGetsItsCounter() {
+        produce("/raced", 2, 1);
+        client.raw().delete("/raced/job-0000000000").block(SOON);
+        PastTree past = client.asOf(client.lastSeen());
+        run(0, "delete -r /raced");
+        Revert partial = past.previewRevert("/raced", new RevertOptions(false, true, List.of()))
+                .block(SOON);
+        put("/raced", "");
+        assertThatThrownBy(() -> partial.apply().block(SOON)).hasMessageContaining("/raced has changed");
+
+        produce("/raced", 1, 1);
+
+        assertThat(peer.children("/raced")).containsExactly("job-0000000001", "job-0000000002");
+    }
+
+    @Test
+    void anAncestorsAclDoesNotOpenWhatTheChildHadClosed() {
+        String anna = "--auth=anna:secret ";
+        long open = put("/both/child", "secret");
+        run(0, anna + "setacl /both/child auth::cdrwa,ip:10.0.0.1:r");
+        run(0, anna + "delete /both/child");
+        run(0, anna + "setacl /both auth::cdrwa,ip:127.0.0.1:r");
+
+        run(0, anna + "revert /both --yes --to " + open);
+
+        run(1, "get /both/child");
+        assertThat(run(0, anna + "getacl /both/child")).doesNotContain("10.0.0.1");
+    }
+
+    @Test
+    void aRevokedNetworkDoesNotRegainAnUndeletedChild() {
+        String anna = "--auth=anna:secret ";
+        put("/network/child", "secret");
+        run(0, anna + "setacl -R /network auth::cdrwa,ip:127.0.0.0/8:r");
+        run(0, anna + "delete /network/child");
+        run(0, anna + "setacl -R /network auth::cdrwa");
+
+        run(0, anna + "revert /network --undelete --yes");
+
+        run(1, "get /network/child");
     }
 
     @Test

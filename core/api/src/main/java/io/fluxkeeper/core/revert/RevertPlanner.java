@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class RevertPlanner {
     private static final int NODE_BYTES = 700;
 
     private static final int ACL_ENTRY_BYTES = 200;
+    private static final Pattern SEQUENTIAL = Pattern.compile("[0-9]{10}$");
 
     private final long bytesMax;
     private final long valueBytesMax;
@@ -41,7 +43,7 @@ public final class RevertPlanner {
     private final @Nullable Zxid deletedUpTo;
     private final TreeMap<ZnodePath, Node> nodes = new TreeMap<>();
     private final Set<ZnodePath> incomplete = new TreeSet<>();
-    private final RevertWarnings warnings = new RevertWarnings();
+    private RevertWarnings warnings = new RevertWarnings();
 
     /** The reason for each path that is not restored. */
     private final Map<ZnodePath, String> leftOut = new TreeMap<>();
@@ -61,6 +63,9 @@ public final class RevertPlanner {
 
         /** The children that the revert creates. Each raises this znode's counter by one. */
         int createdChildren;
+
+        /** Whether the counter must have its old value before the children are back. */
+        boolean reservesNames;
 
         boolean deletable;
         boolean deletes;
@@ -229,6 +234,31 @@ public final class RevertPlanner {
         }
         nodes.descendingMap().values().forEach(this::findDeletable);
         nodes.values().forEach(this::decide);
+        RevertPlan plan = build();
+        return plan.transactions().size() > 1 && reserveNames() ? build() : plan;
+    }
+
+    /**
+     * Between two transactions, a program could be given the name of a sequential child that is not back yet. Marks the parents of
+     * such children, and returns whether there are any.
+     */
+    private boolean reserveNames() {
+        boolean any = false;
+        for (Node node : nodes.values()) {
+            Node parent = node.creates
+                            && SEQUENTIAL.matcher(node.entry.path().value()).find()
+                    ? parentOf(node)
+                    : null;
+            if (parent != null) {
+                parent.reservesNames = true;
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    private RevertPlan build() {
+        warnings = new RevertWarnings();
         RevertWrites writes = new RevertWrites();
         nodes.descendingMap().forEach((path, node) -> {
             if (node.deletes) {
@@ -311,11 +341,13 @@ public final class RevertPlanner {
     }
 
     /** A znode that was created again stays as it is, but must not give out the names of its undeleted children. */
-    private static @Nullable RevertStep keepSuccessor(Node node, PastZnode then, PastZnode now, RevertWrites writes) {
+    private @Nullable RevertStep keepSuccessor(Node node, PastZnode then, PastZnode now, RevertWrites writes) {
         ZnodePath path = node.entry.path();
         List<String> notes = new ArrayList<>();
         List<Operation> operations = new ArrayList<>();
-        if (node.entry.differs()) {
+        if (!node.entry.sameData() && SEQUENTIAL.matcher(path.value()).find()) {
+            leftOut.put(path, "its sequential name is in use again, with other data");
+        } else if (node.entry.differs()) {
             notes.add("it was created again, and keeps its new data and ACL");
         }
         if (node.createdChildren > 0) {
@@ -446,10 +478,11 @@ public final class RevertPlanner {
         return acl;
     }
 
-    /** Makes the counter reach its old value once the children are back, so that no sequential name is given out twice. */
+    /** Makes the counter reach its old value by the time the children are back, so that no sequential name is given out twice. */
     private static void raiseCounter(
             Node node, PastZnode then, int current, List<Operation> operations, List<String> notes) {
-        long next = (long) then.sequence() - node.createdChildren;
+        boolean atOnce = node.reservesNames && then.sequence() < Integer.MAX_VALUE - node.createdChildren;
+        long next = (long) then.sequence() - (atOnce ? 0 : node.createdChildren);
         if (next <= current) {
             return;
         }
