@@ -235,7 +235,8 @@ public final class RevertPlanner {
         nodes.descendingMap().values().forEach(this::findDeletable);
         nodes.values().forEach(this::decide);
         RevertPlan plan = build();
-        return plan.transactions().size() > 1 && reserveNames() ? build() : plan;
+        boolean maySplit = plan.transactions().size() > 1 || options.partial();
+        return maySplit && reserveNames() ? build() : plan;
     }
 
     /**
