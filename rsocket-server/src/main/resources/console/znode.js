@@ -60,6 +60,7 @@ export async function show(path) {
   selectedPath = path;
   displayedPath = null;
   $("error").textContent = "";
+  $("restore-error").textContent = "";
   await read(path);
   return true;
 }
@@ -85,7 +86,6 @@ function empty(path, reason) {
   $("type").textContent = "";
   $("content").hidden = true;
   $("gone").hidden = false;
-  $("restore-error").textContent = "";
   showNotice(reason);
   history.show(path, null);
 }
