@@ -290,7 +290,8 @@ class UndoBesideProgramsTest {
 
         produce("/raced", 1, 1);
 
-        assertThat(peer.children("/raced")).containsExactly("job-0000000001", "job-0000000002");
+        // The counter returns to 2 first, and the restored job raises it once more.
+        assertThat(peer.children("/raced")).containsExactly("job-0000000001", "job-0000000003");
     }
 
     @Test
