@@ -51,7 +51,7 @@ function edit(path) {
 }
 
 async function save() {
-  await change("PUT", "quotas", [...new FormData($("set-quota"))].filter(([, value]) => value !== ""));
+  await change("PUT", "quotas", Object.fromEntries([...new FormData($("set-quota"))].filter(([, value]) => value !== "")));
   $("set-quota").reset();
   await refresh();
 }
