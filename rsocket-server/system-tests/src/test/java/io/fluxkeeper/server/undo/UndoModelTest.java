@@ -50,7 +50,7 @@ import reactor.core.publisher.Flux;
  * seeds, and {@code -Dundo.seed=N} runs one.
  */
 @Tag("slow")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
 class UndoModelTest {
     private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final int ROUNDS = 4;
