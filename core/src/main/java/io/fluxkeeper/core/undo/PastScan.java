@@ -333,7 +333,7 @@ public final class PastScan implements UndoScan {
         Moment horizon = log.retention
                 .raise(limit(), tier -> tier.lifetime.compareTo(period) >= 0, labels)
                 .moment();
-        return period.pointUpTo(cut.earliestMillis(horizon) - 1) + period.periodMillis;
+        return period.pointFrom(cut.earliestMillis(horizon));
     }
 
     private PastReach reachOf(Horizons.Limit limit) {

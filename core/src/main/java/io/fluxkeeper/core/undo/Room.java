@@ -95,7 +95,7 @@ final class Room extends SmallRow {
         return limit == 0 ? defaultBytes() : limit;
     }
 
-    /** The newest blocks of this weight are kept, whatever their tier. */
+    /** The newest blocks of this weight are kept, except for those beyond {@link #fleetingBytesMax}. */
     long newestBytes() {
         return limit == 0 ? BASE_BYTES / 2 + accidentBytes() : Math.min(limit / 2 + accidentBytes(), limit - limit / 8);
     }

@@ -437,8 +437,8 @@ public abstract class MembershipChangeContract {
         assertThat(settled(cluster, peers(1, 2, 3), 1)).isTrue();
     }
 
-    @Test
-    void peerForcedToServeAloneByMistakeYieldsAndKeepsItsData() {
+    /** Peer 1 is cut off and has forced a configuration, while peers 2 and 3 serve. */
+    private BroadcastCluster splitByUnsafeRecovery() {
         BroadcastCluster cluster = serving(3, 3);
         commit(cluster, "a");
         cluster.crash(cluster.host(1));
@@ -447,6 +447,12 @@ public abstract class MembershipChangeContract {
         cluster.runUntil("two serve", () -> served(cluster, 2, 3));
         cluster.restart(cluster.host(1));
         cluster.runUntil("one serves alone", () -> served(cluster, 1));
+        return cluster;
+    }
+
+    @Test
+    void peerForcedToServeAloneByMistakeYieldsAndKeepsItsData() {
+        BroadcastCluster cluster = splitByUnsafeRecovery();
         cluster.host(1).propose("alone");
         cluster.settle();
         assertThat(cluster.host(1).applied()).hasSize(2);
@@ -463,14 +469,7 @@ public abstract class MembershipChangeContract {
 
     @Test
     void aRecoveryIsFinalOnceTheOperatorHasChangedTheMembers() {
-        BroadcastCluster cluster = serving(3, 3);
-        commit(cluster, "a");
-        cluster.crash(cluster.host(1));
-        acceptLoss(cluster, true, 1);
-        cluster.isolate(cluster.host(1));
-        cluster.runUntil("two serve", () -> served(cluster, 2, 3));
-        cluster.restart(cluster.host(1));
-        cluster.runUntil("one serves alone", () -> served(cluster, 1));
+        BroadcastCluster cluster = splitByUnsafeRecovery();
         write(cluster, peers(1, 3), 1);
         cluster.host(1).propose("alone");
         cluster.settle();

@@ -134,7 +134,7 @@ public final class Partitions {
                     "a partition worker needs a session, but this client was built withoutSession()"));
         }
 
-        // Each directory counts as a recipe's path, so that whoever may create it may also delete its children.
+        // Each directory gets the ACL of a recipe's root, so a client with CREATE can also delete its children.
         FluxkeeperClient recipe = client.forRecipe(workers);
         return RetryPolicy.acrossSessions(
                         recipe, this, (session, id) -> prepare(session).retryWhen(QuotaWait.of(this)))
