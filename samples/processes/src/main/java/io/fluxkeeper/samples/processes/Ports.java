@@ -10,11 +10,11 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Finds free ports on 127.0.0.1 below the ephemeral range. An ephemeral port could be taken by an outgoing connection
- * before the child process binds it.
+ * before the child process binds it. Embedded ensembles reserve ports from 15000 on, which look free while a peer is down.
  */
 public final class Ports {
-    private static final int LOWEST = 15_000;
-    private static final int HIGHEST = 32_000;
+    private static final int LOWEST = 10_000;
+    private static final int HIGHEST = 15_000;
     private static final int TRIES = 1_000;
 
     private Ports() {}
