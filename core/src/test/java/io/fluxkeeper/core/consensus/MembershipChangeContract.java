@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
@@ -384,7 +385,7 @@ public abstract class MembershipChangeContract {
         cluster.runUntil("three decide", () -> settled(cluster, peers(1, 2, 3), 1, 2, 3));
         cluster.crash(cluster.host(1));
         cluster.runUntil("the others have everything", () -> served(cluster, 2, 3));
-        assertThat(cluster.host(3).applied()).hasSize(2);
+        assertThat(writes(cluster.host(3))).hasSize(2);
     }
 
     /** The procedure for the first releases, whose data does not record that peer 1 was the only member. */
@@ -403,7 +404,7 @@ public abstract class MembershipChangeContract {
         acceptLoss(cluster, true, 2);
         cluster.restart(cluster.host(2));
         cluster.runUntil("all serve", cluster::allServe);
-        assertThat(cluster.hosts()).allMatch(host -> host.applied().size() == 1);
+        assertThat(cluster.hosts()).allMatch(host -> writes(host).size() == 1);
     }
 
     @Test
@@ -455,14 +456,14 @@ public abstract class MembershipChangeContract {
         BroadcastCluster cluster = splitByUnsafeRecovery();
         cluster.host(1).propose("alone");
         cluster.settle();
-        assertThat(cluster.host(1).applied()).hasSize(2);
+        assertThat(writes(cluster.host(1))).hasSize(2);
 
         cluster.healAll();
         cluster.ticks(100);
         assertThat(cluster.host(2).isServing()).isTrue();
         assertThat(cluster.host(3).isServing()).isTrue();
         assertThat(cluster.host(1).isServing()).isFalse();
-        assertThat(cluster.host(1).applied()).hasSize(2);
+        assertThat(writes(cluster.host(1))).hasSize(2);
         assertThat(cluster.host(1).status().note()).contains("--accept-loss");
         assertThat(settled(cluster, peers(1, 2, 3), 2, 3)).isTrue();
     }
@@ -477,7 +478,7 @@ public abstract class MembershipChangeContract {
         cluster.healAll();
 
         cluster.runUntil("the listed peer joins", () -> served(cluster, 1, 3));
-        assertThat(cluster.host(3).applied()).hasSize(2);
+        assertThat(writes(cluster.host(3))).hasSize(2);
     }
 
     @Test
@@ -504,7 +505,41 @@ public abstract class MembershipChangeContract {
         cluster.healAll();
 
         cluster.runUntil("all serve", cluster::allServe);
-        assertThat(cluster.hosts()).allMatch(host -> host.applied().size() == 2);
+        assertThat(cluster.hosts()).allMatch(host -> writes(host).size() == 2);
+    }
+
+    /** Zxids are fencing tokens, and other systems have seen those of the lost writes. */
+    @Test
+    void unsafeRecoveryNeverReusesTheZxidsOfLostWrites() {
+        BroadcastCluster cluster = serving(5, 5);
+        commit(cluster, "a");
+        cluster.crash(cluster.host(1));
+        cluster.crash(cluster.host(2));
+        cluster.runUntil("three serve", () -> served(cluster, 3, 4, 5));
+        List.of("b", "c", "d").forEach(lost -> commit(cluster, lost));
+        Zxid lost = lastApplied(cluster.leader());
+        List.of(3, 4, 5).forEach(id -> cluster.crash(cluster.host(id)));
+        cluster.canonical().subList(1, 4).clear();
+
+        acceptLoss(cluster, true, 1);
+        cluster.restart(cluster.host(1));
+        cluster.restart(cluster.host(2));
+        cluster.runUntil("the survivors serve", () -> served(cluster, 1, 2));
+        commit(cluster, "e");
+        cluster.ticks(10);
+
+        assertThat(lastApplied(cluster.host(1))).isGreaterThan(lost).isEqualTo(lastApplied(cluster.host(2)));
+    }
+
+    /** The applied entries, without the no-op with which Multi-Paxos skips lost slots. */
+    private static List<ReplicatedEntry> writes(BroadcastHost host) {
+        return host.applied().stream()
+                .filter(entry -> entry.payload().length > 0)
+                .toList();
+    }
+
+    private static Zxid lastApplied(BroadcastHost host) {
+        return host.applied().get(host.applied().size() - 1).zxid();
     }
 
     @Test
@@ -514,10 +549,12 @@ public abstract class MembershipChangeContract {
         cluster.crash(cluster.host(1));
         cluster.runUntil("two serve", () -> served(cluster, 2, 3));
         List.of("b", "c", "d", "e").forEach(lost -> commit(cluster, lost));
+        cluster.host(3).checkpoint();
         cluster.crash(cluster.host(2));
         cluster.crash(cluster.host(3));
         cluster.host(2).wipe();
         cluster.host(3).disk().forgetSyncedBallot();
+        cluster.canonical().subList(1, 5).clear();
         acceptLoss(cluster, true, 1);
         cluster.restart(cluster.host(1));
         cluster.restart(cluster.host(2));
@@ -530,7 +567,7 @@ public abstract class MembershipChangeContract {
         cluster.restart(cluster.host(1));
 
         cluster.runUntil("the survivors serve", () -> served(cluster, 1, 2));
-        assertThat(cluster.host(2).applied()).hasSize(1);
+        assertThat(writes(cluster.host(2))).hasSize(1);
     }
 
     @Test

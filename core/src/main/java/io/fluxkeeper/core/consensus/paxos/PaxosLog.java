@@ -329,10 +329,10 @@ final class PaxosLog implements BroadcastLog {
                 openBatch());
     }
 
-    /** The decided or accepted values after {@code position}, up to {@link #runEnd}; null if they have been trimmed. */
+    /** The decided or accepted values after {@code position}, up to {@link #runEnd}; null if they have been trimmed, or if an unsafe recovery has skipped slots in between. */
     @Nullable List<Value> valuesAfter(Zxid position, long bytesMax) {
         if (decided().isAfter(position)) {
-            if (history.chainAt(position).isEmpty()) {
+            if (history.chainAt(position).isEmpty() || skipsSlotsAfter(position)) {
                 return null;
             }
             return history.after(position, bytesMax).stream()
@@ -351,6 +351,15 @@ final class PaxosLog implements BroadcastLog {
             values.add(new Value(slot, vote.payload(), vote.size()));
         }
         return values;
+    }
+
+    /** Consecutive slots enter a new epoch only from the last slot of the one before. */
+    private boolean skipsSlotsAfter(Zxid position) {
+        long epochs = decided().epoch() - position.epoch();
+        return epochs > 1
+                || epochs == 1
+                        && history.chainAt(Zxid.of(position.epoch(), Zxid.COUNTER_MAX))
+                                .isEmpty();
     }
 
     /**

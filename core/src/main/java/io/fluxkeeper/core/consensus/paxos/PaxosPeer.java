@@ -1,14 +1,17 @@
 package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.health.LeaderTimeout;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -138,10 +141,27 @@ final class PaxosPeer extends LinkedPeer {
     @Override
     protected long promiseFarAhead() {
         saw(new Ballot(voterTracker.newestLeadership()));
-        Ballot ballot = Ballot.of(Ballot.max(seen, log.promised()).round() + RECOVERY_ROUND_GAP, self());
+        long round =
+                Math.max(Ballot.max(seen, log.promised()).round(), log.last().epoch());
+        Ballot ballot = Ballot.of(round + RECOVERY_ROUND_GAP, self());
         saw(ballot);
         log.promise(ballot);
         return ballot.number();
+    }
+
+    /**
+     * After an unsafe recovery, continues the log in the epoch that equals the recovery's round. Lost writes may have had the next slots, and their zxids are
+     * fencing tokens elsewhere. Only a sole voter can skip slots, because its votes are decisions.
+     */
+    void skipLostSlots(Ballot ballot) {
+        JointConfig members = voterTracker.members();
+        long round = members == null ? 0 : new Ballot(members.committed().leadership()).round();
+        long epoch = Math.min(round, Zxid.EPOCH_MAX);
+        if (round >= RECOVERY_ROUND_GAP && epoch > log.runEnd().epoch() && voterTracker.isSoleVoter()) {
+            log.decide(log.runEnd(), ballot);
+            log.learn(List.of(
+                    ReplicatedEntry.after(log.decided(), log.history().lastChain(), Zxid.of(epoch, 1), new byte[0])));
+        }
     }
 
     /** See {@link BallotSync}. */

@@ -290,6 +290,7 @@ final class Proposer implements PaxosRole {
                     "candidate %s rejected a proposal under its own ballot",
                     peer.self());
         }
+        peer.skipLostSlots(ballot);
         peer.lead(ballot);
     }
 
