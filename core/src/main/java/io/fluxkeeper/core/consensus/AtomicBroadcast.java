@@ -85,8 +85,8 @@ public interface AtomicBroadcast {
     /** The voting configuration as this peer knows it; null if it knows none yet. */
     @Nullable JointConfig members();
 
-    /** See {@link LinkedPeer#lacksGeneration}. */
-    default boolean lacksGeneration() {
+    /** See {@link LinkedPeer#mayBeReplaced}. */
+    default boolean mayBeReplaced() {
         return false;
     }
 

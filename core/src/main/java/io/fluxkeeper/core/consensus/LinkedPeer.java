@@ -45,6 +45,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     private final DuplicateIdGuard duplicateIdGuard;
     private final Supersession supersession;
     private final int recoveryTimeoutTicks;
+    private final boolean startedWithData;
 
     /** Whether this peer is part of an established quorum, as last reported to the other peers. */
     private boolean serves;
@@ -93,6 +94,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         this.reportedConfig = recovered.memory().members();
         this.wasLearner = recovered.membership() == Membership.LEARNER;
         this.recoveryTimeoutTicks = recoveryTimeoutTicks;
+        this.startedWithData = !recovered.base().equals(Zxid.ZERO)
+                || !recovered.entries().isEmpty()
+                || !recovered.accepted().isEmpty();
         this.duplicateIdGuard = new DuplicateIdGuard(recoveryTimeoutTicks);
         this.supersession = new Supersession(this, recoveryTimeoutTicks);
         this.recovery = new UnsafeRecovery(this, recovered.acceptsLoss(), recoveryTimeoutTicks);
@@ -287,6 +291,11 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         return members != null
                 && !members.committed().isForced()
                 && hasMissed(members.committed().leadership());
+    }
+
+    /** Whether this peer has returned with data that gives it no vote, as it would after another machine has taken over its id. */
+    final boolean mayBeReplaced() {
+        return startedWithData && (bootstrap.membership() == Membership.LEARNER || lacksGeneration());
     }
 
     /** Whether this peer's data allows it to lead. */

@@ -327,8 +327,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final boolean lacksGeneration() {
-        return peer.lacksGeneration();
+    public final boolean mayBeReplaced() {
+        return peer.mayBeReplaced();
     }
 
     @Override

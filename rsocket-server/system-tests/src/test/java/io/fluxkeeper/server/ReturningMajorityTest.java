@@ -3,6 +3,7 @@ package io.fluxkeeper.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -172,6 +173,68 @@ class ReturningMajorityTest {
             machines.awaitServing(5);
             assertThat(machines.peer(2).status().serving()).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zab, true", "multi-paxos, false"})
+    void aPeerThatWasReplacedWithoutARecoveryDoesNotTakeItsIdBackEither(String consensus, boolean byMemberList) {
+        try (LocalMachines machines = impatient(consensus)) {
+            startThree(machines);
+            machines.names(3);
+            machines.stop(3);
+            machines.start(3, 1, 2, 6);
+            machines.awaitServing(6);
+            if (byMemberList) {
+                changeMembers(machines, 1, Map.of(3, machines.address(6)));
+            } else {
+                machines.start(1, 1, 2, 6);
+                machines.start(2, 1, 2, 6);
+            }
+            machines.awaitServing(1, 2, 6);
+            machines.create(6, "/new");
+
+            machines.stop(6);
+            machines.start(3, 1, 2, 3);
+            await().atMost(LocalMachines.SOON)
+                    .until(() -> machines.peer(3).status().serving()
+                            || machines.get(3, "/readyz").body().contains("list its id at another address"));
+            assertThat(machines.peer(3).status().serving()).isFalse();
+            machines.start(3, 1, 2, 6);
+
+            machines.awaitServing(6);
+            assertThat(machines.peer(3).status().serving()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void zxidsAfterARecoveryExceedThoseOfLostWritesAtEverySurvivor(String consensus) {
+        try (LocalMachines machines = impatient(consensus)) {
+            startThree(machines);
+            machines.start(4, 1, 2, 3, 4);
+            changeMembers(machines, 1, Map.of(4, machines.address(4) + ":observer"));
+            machines.names(4);
+            machines.names(1);
+            machines.stop(1, 4);
+            IntStream.range(0, 10).forEach(lost -> machines.create(2, "/lost" + lost));
+            Zxid lost = czxid(machines, 2, "/lost9");
+            machines.stop(2, 3);
+
+            machines.start(4, 1, 2, 3, 4);
+            machines.start(1, ConfigKey.ACCEPT_LOSS, "true", 1, 2, 3, 4);
+            machines.create(4, "/new");
+            machines.start(1, 1, 2, 3, 4);
+            machines.start(4, 1, 2, 3, 4);
+
+            assertThat(czxid(machines, 1, "/new")).isGreaterThan(lost).isEqualTo(czxid(machines, 4, "/new"));
+        }
+    }
+
+    private static Zxid czxid(LocalMachines machines, int machine, String path) {
+        return machines.ask(
+                        machine, client -> client.raw().sync().then(client.raw().get(path)))
+                .stat()
+                .czxid();
     }
 
     /** An unsafe recovery waits for ten times {@code initTicks}, which is four seconds here. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * sent to peers whose release is too old to support it.
  *
  * @param address the sender's entry in its {@code --ensemble}, as {@code HOST:PEERPORT:CLIENTPORT}
- * @param listZxid the transaction that wrote the list; zero without a list
+ * @param listZxid the transaction that wrote the list; zero if none is stored, in which case the list is the sender's {@code --ensemble}, or null
  */
 public record AddressAnnouncement(
         String address, Zxid listZxid, @Nullable MemberList list) implements PeerMessage {

@@ -132,14 +132,31 @@ final class AddressBook {
         return null;
     }
 
-    /** The connected peers whose member list has given this peer's id to another address. */
+    /** This peer's {@code --ensemble} as a member list; null if it has addresses that a list cannot have, such as wildcards. */
+    @Nullable MemberList configuredList() {
+        SortedMap<PeerId, MemberList.Member> members = new TreeMap<>();
+        try {
+            configured.forEach((peer, address) -> members.put(peer, MemberList.member(peer, address)));
+            return new MemberList(members);
+        } catch (IllegalArgumentException notListable) {
+            return null;
+        }
+    }
+
+    /**
+     * The connected peers whose member list or {@code --ensemble} has given this peer's id to another address. Behind proxies, each peer's flag has other
+     * addresses for the same machines, so a flag counts only if it agrees with ours on the sender's address.
+     */
     List<PeerId> listingSelfElsewhere(@Nullable MemberList ownList) {
         String own = configured.get(self);
         List<PeerId> peers = new ArrayList<>();
         announced.forEach((peer, announcement) -> {
             MemberList list = announcement.list();
             String listed = list == null ? null : list.addresses().get(self);
-            if (own != null
+            boolean counts = announcement.listZxid().isAfter(Zxid.ZERO)
+                    || ownList == null && announcement.address().equalsIgnoreCase(configured.get(peer));
+            if (counts
+                    && own != null
                     && listed != null
                     && !Ensemble.peerAddress(own).equalsIgnoreCase(Ensemble.peerAddress(listed))
                     && (ownList == null ? !isWildcard(own) : !isListedAt(ownList, self, listed))) {

@@ -115,8 +115,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
         Ensemble ensemble = context.config.ensemble();
         String own = ensemble.startupAddresses().get(ensemble.self());
         if (own != null) {
+            MemberList list = wanted == null ? addresses.configuredList() : wanted;
             context.effects.emit(
-                    new Effect.Send(to, link, new AddressAnnouncement(own, listZxid, wanted), Effect.When.NOW));
+                    new Effect.Send(to, link, new AddressAnnouncement(own, listZxid, list), Effect.When.NOW));
         }
     }
 
@@ -188,16 +189,18 @@ public final class MembershipProcessor implements ReplicaProcessor {
         Znode znode = context.state.tree().get(MemberList.PATH);
         if (znode != null && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS) {
             readList(znode);
-        } else if (learned == null && reported == null) {
-            return; // the common case: there is no member list
         }
         boolean serves = context.status.serving();
-        // A peer that has not joined an ensemble ignores announced member lists: they may come from an ensemble that it
-        // will never join.
-        boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
         if (!serves) {
             avoidIfReplaced();
         }
+        if (wanted == null && learned == null && reported == null && avoided.isEmpty()) {
+            return; // the common case: there is no member list
+        }
+        // A peer that has not joined an ensemble ignores announced member lists: they may come from an ensemble that it
+        // will never join.
+        boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
+
         LinkInputs now = new LinkInputs(
                 learns ? learned : wanted,
                 context.broadcast.members(),
@@ -214,11 +217,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
     }
 
     /**
-     * A link belongs to the first process that calls with an id. A peer that was replaced after an unsafe recovery gives its links up, or
-     * it would take its successor's place during a restart, and the successors could form a second quorum.
+     * A link belongs to the first process that calls with an id. A peer that was replaced gives its links up, or it would take its successor's place during a restart, and the two could vote in different quorums.
      */
     private void avoidIfReplaced() {
-        if (context.state.applied().equals(Zxid.ZERO) || !context.broadcast.lacksGeneration()) {
+        if (!context.broadcast.mayBeReplaced()) {
             return;
         }
         for (PeerId peer : addresses.listingSelfElsewhere(wanted)) {
