@@ -1,6 +1,8 @@
 package io.fluxkeeper.client.support;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
@@ -11,6 +13,7 @@ import reactor.core.Scannable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
@@ -27,8 +30,44 @@ public final class FatalErrors {
     /** Bounds the search along a chain of subscribers. */
     private static final int OPERATORS_MAX = 1_000;
 
-    /** Fails the innermost work that a subscriber belongs to. */
-    private record Handler(Consumer<Throwable> fail, boolean ownsStrategy) {}
+    /** The context key of the hook that replaces {@code Hooks.onErrorDropped} for one subscriber. */
+    private static final String DROPPED = "reactor.onErrorDropped.local";
+
+    static {
+        Schedulers.onScheduleHook(FatalErrors.class.getName(), FatalErrors::guardTask);
+    }
+
+    /** Fails the innermost running work that a subscriber belongs to. */
+    private static final class Handler {
+        private final Consumer<Throwable> onFailure;
+        private final @Nullable Handler outer;
+        private final boolean ownsStrategy;
+
+        /** Drops an error as if there were no work around it. */
+        private final Consumer<Throwable> drop;
+
+        private final AtomicBoolean failed = new AtomicBoolean();
+        private volatile boolean cancelled;
+
+        Handler(Consumer<Throwable> onFailure, ContextView context) {
+            this.onFailure = onFailure;
+            this.outer = context.getOrDefault(Handler.class, null);
+            this.ownsStrategy = outer == null ? !context.hasKey(STRATEGY) : outer.ownsStrategy;
+            this.drop = outer == null ? thrown -> Operators.onErrorDropped(thrown, Context.of(context)) : outer.drop;
+        }
+
+        /** Acts only once, because an error is seen several times while it unwinds the stack. */
+        void fail(Throwable thrown) {
+            if (!Exceptions.isJvmFatal(thrown) || failed.getAndSet(true)) {
+                return;
+            }
+            if (cancelled && outer != null) {
+                outer.fail(thrown); // for example, the outer work has taken one value, and has failed on it
+            } else {
+                onFailure.accept(ordinary(thrown));
+            }
+        }
+    }
 
     private FatalErrors() {}
 
@@ -41,9 +80,14 @@ public final class FatalErrors {
 
     /** Passes the fatal errors in the work to {@code fail}, which must cancel the work. */
     public static <T> Flux<T> intercept(Flux<T> work, ContextView context, Consumer<Throwable> fail) {
-        Handler outer = context.getOrDefault(Handler.class, null);
-        Handler handler = new Handler(fail, outer == null ? !context.hasKey(STRATEGY) : outer.ownsStrategy);
-        Flux<T> handled = work.contextWrite(inner -> inner.put(Handler.class, handler));
+        Handler handler = new Handler(fail, context);
+        // Mono.fromFuture drops what its subscriber throws.
+        Consumer<Throwable> dropped = thrown -> {
+            handler.fail(thrown);
+            handler.drop.accept(thrown);
+        };
+        Flux<T> handled = work.doOnCancel(() -> handler.cancelled = true)
+                .contextWrite(Context.of(Handler.class, handler, DROPPED, dropped));
         // Operators consult this predicate before they rethrow, which also covers sources other than the client. It
         // continues nothing.
         return !handler.ownsStrategy
@@ -51,11 +95,28 @@ public final class FatalErrors {
                 : handled.onErrorContinue(
                         thrown -> {
                             if (Exceptions.isJvmFatal(thrown) && !isSignalled()) {
-                                fail.accept(ordinary(thrown));
+                                handler.fail(thrown);
                             }
                             return false;
                         },
                         (thrown, value) -> {});
+    }
+
+    /** Sees every task that this JVM gives to a Reactor scheduler, and wraps only those of a recipe's work. */
+    private static Runnable guardTask(Runnable task) {
+        ContextView context = ScheduledTasks.contextOf(task);
+        Handler handler = context.getOrDefault(Handler.class, null);
+        if (handler == null) {
+            return task;
+        }
+        return () -> {
+            try {
+                WorkThreads.run(context, task);
+            } catch (LinkageError | VirtualMachineError fatal) {
+                handler.fail(fatal);
+                throw fatal; // the application's handler for uncaught exceptions may want to exit
+            }
+        };
     }
 
     /** Whether Reactor consults the predicate about an inner publisher's failure. It passes that on, and the work may handle it. */
@@ -120,7 +181,7 @@ public final class FatalErrors {
         try {
             Handler handler = subscriber.currentContext().getOrDefault(Handler.class, null);
             if (handler != null) {
-                handler.fail.accept(ordinary(thrown));
+                handler.fail(thrown);
             } else {
                 stillListening(subscriber).onError(ordinary(thrown));
             }

@@ -1,0 +1,114 @@
+package io.fluxkeeper.server.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.Work;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.server.SinglePeerEnsemble;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/** An error that Reactor rethrows on another thread fails the work that it has broken, and no other. */
+class FatalWorkTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Mono<Long> LATER = Mono.delay(Duration.ofMillis(1));
+    private static final DistributedLock LOCK = DistributedLock.of("/lock");
+
+    @AutoClose
+    private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
+
+    private final FluxkeeperClient client = SCENE.lastingClient(SOON);
+
+    private static <T> Mono<T> crash(Object input) {
+        throw new ExceptionInInitializerError("broken");
+    }
+
+    static Stream<Publisher<?>> fatalWork() {
+        Scheduler pool = Schedulers.boundedElastic();
+        // The wrapper stands for the hook of a tracing library, which may see each task first.
+        Scheduler wrapping = new Scheduler() {
+            @Override
+            public Disposable schedule(Runnable task) {
+                return pool.schedule(() -> task.run());
+            }
+
+            @Override
+            public Scheduler.Worker createWorker() {
+                return pool.createWorker();
+            }
+        };
+        CompletableFuture<Long> future = new CompletableFuture<>();
+        return Stream.of(
+                Mono.fromCallable(() -> crash(1)).subscribeOn(pool),
+                Mono.fromCallable(() -> crash(1)).subscribeOn(wrapping),
+                Mono.defer(() -> crash(1)).subscribeOn(pool),
+                Mono.empty().subscribeOn(pool).then(Mono.defer(() -> crash(1))),
+                LATER.flatMap(FatalWorkTest::crash),
+                LATER.publishOn(pool).flatMap(FatalWorkTest::crash),
+                Flux.range(0, 2).publishOn(pool).switchMap(FatalWorkTest::crash),
+                Flux.range(0, 2).parallel(2).runOn(pool).reduce((a, b) -> a).flatMap(FatalWorkTest::crash),
+                Flux.just(1)
+                        .concatWith(Mono.never())
+                        .bufferTimeout(2, Duration.ofMillis(1))
+                        .next()
+                        .flatMap(FatalWorkTest::crash),
+                Mono.never().timeout(Duration.ofMillis(1)).onErrorResume(FatalWorkTest::crash),
+                Mono.fromFuture(future).flatMap(FatalWorkTest::crash).and(LATER.map(future::complete)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("fatalWork")
+    void theWorkFailsAndItsLockIsReleased(Publisher<?> work) {
+        assertThatThrownBy(() -> LOCK.using(client, fence -> work).blockLast(SOON))
+                .hasCauseInstanceOf(ExceptionInInitializerError.class);
+        assertThat(LOCK.using(client, Mono::just).blockLast(SOON)).isNotNull();
+    }
+
+    @Test
+    void anErrorFailsTheInnermostWorkThatStillRuns() {
+        DistributedLock inner = DistributedLock.of("/inner");
+        Flux<Object> handled = inner.<Object>using(client, fence -> LATER.map(FatalWorkTest::crash))
+                .onErrorReturn("handled");
+        assertThat(LOCK.using(client, fence -> handled).blockLast(SOON)).isEqualTo("handled");
+
+        theWorkFailsAndItsLockIsReleased(
+                inner.using(client, fence -> LATER).next().flatMap(FatalWorkTest::crash));
+    }
+
+    @Test
+    void theRestOfTheWorkStopsBeforeTheLockIsReleased() {
+        AtomicReference<Long> holders = new AtomicReference<>();
+        Mono<Void> cleanup = LATER.then(client.at("/lock").childNames().count())
+                .doOnNext(holders::set)
+                .then();
+
+        theWorkFailsAndItsLockIsReleased(
+                Mono.when(Work.withCleanup(Mono.never(), cleanup), LATER.flatMap(FatalWorkTest::crash)));
+        assertThat(holders).hasValue(1L);
+    }
+
+    @Test
+    void unrelatedTasksAreLeftAlone() {
+        Runnable task = () -> {};
+        Mono<Runnable> work = Mono.defer(() -> {
+            Mono.fromCallable(() -> crash(1)).subscribeOn(Schedulers.single()).subscribe();
+            return Mono.fromCallable(() -> Schedulers.onSchedule(task)).subscribeOn(Schedulers.single());
+        });
+
+        assertThat(LOCK.using(client, fence -> work).blockLast(SOON)).isSameAs(task);
+    }
+}
