@@ -3,6 +3,7 @@ package io.fluxkeeper.client;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Flux;
 
 /**
@@ -31,8 +32,9 @@ final class ShutdownHookCloser {
         Flux.fromIterable(OPEN)
                 .flatMap(client -> client.close().onErrorComplete())
                 .then()
-                .timeout(CLOSE_TIMEOUT)
-                .onErrorComplete() // the remaining sessions will expire
-                .block();
+                .toFuture()
+                // Reactor's timer may be the thread that has called System.exit. The remaining sessions will expire.
+                .completeOnTimeout(null, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 }
