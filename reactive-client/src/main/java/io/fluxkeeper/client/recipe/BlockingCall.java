@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe;
 import io.fluxkeeper.client.recipe.support.BlockingContext;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.WorkThreads;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ final class BlockingCall<T> {
         Scheduler thread = Schedulers.newSingle(BlockingCall::newThread);
         thread.schedule(() -> {
             try {
-                run();
+                WorkThreads.run(sink.contextView(), this::run);
             } finally {
                 thread.dispose();
             }

@@ -13,6 +13,7 @@ import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.client.support.WorkThreads;
 import io.fluxkeeper.core.protocol.ClaimId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -32,6 +33,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.context.Context;
 
 /** A queue element that this client has claimed. The claim ends only after the work on it has stopped. Thread-safe. */
 public final class Claim {
@@ -64,6 +66,9 @@ public final class Claim {
 
     private final CommitWrites commitWrites;
 
+    /** Null for a first delivery, whose start is not counted. */
+    private final @Nullable WorkThreads threads;
+
     private volatile boolean finished;
     private volatile @Nullable Operation result;
     private volatile Mono<Void> beforeEnd = Mono.empty();
@@ -73,6 +78,7 @@ public final class Claim {
         this.element = element;
         this.path = source.spec.queue().ready().child(element.element());
         this.terms = terms;
+        this.threads = isRedelivered() ? new WorkThreads() : null;
         String description = "the element " + path();
         this.scope = new WorkScope(description, source.lease);
         this.commitWrites = new CommitWrites(path());
@@ -93,6 +99,15 @@ public final class Claim {
 
     int starts() {
         return element.starts();
+    }
+
+    boolean isRedelivered() {
+        return starts() > 1;
+    }
+
+    /** Whether the work on a redelivered element has called {@link System#exit}. */
+    boolean isExiting() {
+        return threads != null && threads.isExiting();
     }
 
     ClaimId id() {
@@ -159,7 +174,9 @@ public final class Claim {
     /** Runs the work until it ends, exceeds the time limit, or another consumer could get the element. */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, @Nullable Duration timeLimit) {
         Mono<Void> stop = RetryRules.within(timeLimit, lost());
-        return source.lease.requireValid().onErrorMap(expired -> new Lost()).thenMany(scope.run(work, stop));
+        Flux<T> attempt =
+                source.lease.requireValid().onErrorMap(expired -> new Lost()).thenMany(scope.run(work, stop));
+        return threads == null ? attempt : attempt.contextWrite(Context.of(WorkThreads.class, threads));
     }
 
     /** Removes the element and the claim, and applies the commit writes, in one transaction. */

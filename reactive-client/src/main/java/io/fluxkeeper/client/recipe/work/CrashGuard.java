@@ -8,27 +8,24 @@ import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.work.UnfinishedStarts.Evidence;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Finds the elements that crash their consumers, without blaming those that merely ran beside them.
  *
  * <p>The service counts every claim, including those that were given back. When an element is delivered again, its consumer
  * therefore counts the start in a znode, and deletes that znode when the attempt ends or is cancelled. A count survives only
- * if the consumer died first. The last starts of such an element run alone. Thread-safe.
+ * if the consumer died first. The last starts of such an element are meant to run alone, and it is set aside after one
+ * that did. Thread-safe.
  */
 final class CrashGuard {
     private static final Logger LOG = LoggerFactory.getLogger(CrashGuard.class);
@@ -42,24 +39,16 @@ final class CrashGuard {
     /** The delay per unfinished start, which lets the less suspect elements go first. */
     private static final Duration SUSPECT_DELAY = Duration.ofMillis(100);
 
-    /** How long a suspect element waits for the work that is already running. */
-    private static final Duration QUIET_WAIT_MAX = Duration.ofSeconds(10);
+    /** How long a suspect element first waits for the work that is already running. */
+    private static final Duration FIRST_QUIET_WAIT = Duration.ofSeconds(10);
 
-    /** How long a suspect element keeps others from starting. */
-    private static final Duration ALONE_MAX = Duration.ofMinutes(1);
-
-    private static final Json<Integer> COUNT = Json.of(Integer.class);
+    /** How long a suspect element first keeps others from starting. */
+    private static final Duration FIRST_TURN = Duration.ofMinutes(1);
 
     private final FluxkeeperClient client;
     private final Suspects suspects;
     private final QueueLayout queue;
     private final int startsMax;
-
-    // Guarded by this object's monitor, and bounded by the consumer's concurrency.
-    private final Set<Claim> started = new LinkedHashSet<>();
-
-    /** The turns of the suspect elements, in order. Each completes when it is over. */
-    private final Set<Mono<Void>> turns = new LinkedHashSet<>();
 
     CrashGuard(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules) {
         this.client = client;
@@ -72,38 +61,59 @@ final class CrashGuard {
 
     /** Completes empty when the work may start. Emits the number of unfinished starts if the element must be set aside instead. */
     Mono<Integer> admit(Claim claim) {
-        if (claim.starts() <= 1) {
-            return awaitSuspects(claim).then(Mono.empty());
+        if (!claim.isRedelivered()) {
+            return Mono.firstWithSignal(suspects.awaitStart(claim), claim.lost())
+                    .then(Mono.empty());
         }
         ZnodeHandle count =
                 claim.session().at(queue.starts().child(claim.name()).value());
         Mono<Integer> admitted = count.get()
-                .mapNotNull(read -> COUNT.read(read.data()))
+                .map(read -> UnfinishedStarts.decode(read.data()))
                 .onErrorComplete(NoNodeException.class)
-                .defaultIfEmpty(1)
-                .flatMap(unfinished -> admit(claim, count, unfinished))
+                .defaultIfEmpty(UnfinishedStarts.FIRST)
+                .flatMap(unfinished -> admit(claim, count.path(), unfinished))
                 .onErrorResume(failure -> !(failure instanceof Claim.Lost), failure -> admitUncounted(claim, failure));
         return Mono.firstWithSignal(admitted, claim.lost());
     }
 
-    private Mono<Integer> admit(Claim claim, ZnodeHandle count, int unfinished) {
-        Runnable resetAtEnd = () -> claim.beforeEnd(reset(claim, count.path()));
-        if (unfinished >= startsMax) {
-            resetAtEnd.run();
-            return Mono.just(unfinished);
+    private Mono<Integer> admit(Claim claim, ZnodePath count, UnfinishedStarts before) {
+        if (before.count() >= (before.last() == Evidence.CONCLUSIVE ? startsMax : RetryRules.STARTS_MAX)) {
+            claim.beforeEnd(reset(claim, count));
+            return Mono.just(before.count());
         }
-        Mono<Integer> counted =
-                write(claim, count.path(), unfinished + 1).doFirst(resetAtEnd).then(Mono.empty());
-        if (unfinished < Math.min(startsMax - 1, SHARED_STARTS_MAX)) {
-            return awaitSuspects(claim).then(counted);
-        }
-        Mono<Void> refund = claim.fence()
-                .run(multi -> multi.set(count.path().value(), COUNT.write(unfinished)))
+        Mono<UnfinishedStarts> start = before.count() < Math.min(startsMax - 1, SHARED_STARTS_MAX)
+                ? suspects.awaitStart(claim).thenReturn(before.plusShared())
+                : awaitTurn(claim, count, before);
+        // A shutdown hook cancels a job that calls System.exit just as it cancels the healthy ones.
+        Mono<Void> atEnd = Mono.defer(
+                () -> claim.isExiting() ? amend(claim, count, before.plus(Evidence.CONCLUSIVE)) : reset(claim, count));
+        return start.flatMap(now -> write(claim, count, now).doFirst(() -> claim.beforeEnd(atEnd)))
+                .then(Mono.empty());
+    }
+
+    private Mono<UnfinishedStarts> awaitTurn(Claim claim, ZnodePath count, UnfinishedStarts before) {
+        Duration length = before.extend(FIRST_TURN);
+        LOG.info(
+                "{} was running during {} crashes, so it will run alone for up to {} s",
+                claim.path(),
+                before.count(),
+                length.toSeconds());
+        // A job that has survived its turn goes last, or the others would never be alone.
+        int rank = before.last() == Evidence.SURVIVED ? RetryRules.STARTS_MAX : before.count();
+        return Mono.delay(SUSPECT_DELAY.multipliedBy(rank))
+                .flatMap(due -> suspects.awaitTurn(
+                        claim,
+                        before.extend(FIRST_QUIET_WAIT),
+                        length,
+                        amend(claim, count, before.plus(Evidence.SURVIVED))))
+                .map(alone -> before.plus(alone ? Evidence.CONCLUSIVE : Evidence.SHARED));
+    }
+
+    private static Mono<Void> amend(Claim claim, ZnodePath count, UnfinishedStarts starts) {
+        return claim.fence()
+                .run(multi -> multi.set(count.value(), starts.encode()))
                 .onErrorComplete()
                 .then();
-        return Mono.delay(SUSPECT_DELAY.multipliedBy(unfinished))
-                .then(Mono.defer(() -> awaitTurn(claim)))
-                .then(counted.doOnSuccess(none -> suspects.started(claim, refund)));
     }
 
     /** A consumer that outlives its session has not crashed. But if that keeps happening, the element may be stalling the process. */
@@ -121,11 +131,11 @@ final class CrashGuard {
     }
 
     /** Replaces the znode, so that a consumer that would not be allowed to reset the count cannot raise it. */
-    private Mono<?> write(Claim claim, ZnodePath path, int starts) {
+    private Mono<?> write(Claim claim, ZnodePath path, UnfinishedStarts starts) {
         Mono<Void> write = claim.fence()
-                .run(multi -> (starts > 2 ? multi : multi.create(path.value(), null, CreateMode.PERSISTENT))
+                .run(multi -> (starts.count() > 2 ? multi : multi.create(path.value(), null, CreateMode.PERSISTENT))
                         .delete(path.value(), Operation.ANY_VERSION)
-                        .create(path.value(), COUNT.write(starts), CreateMode.PERSISTENT))
+                        .create(path.value(), starts.encode(), CreateMode.PERSISTENT))
                 .then();
         return write.onErrorResume(
                 NoNodeException.class,
@@ -142,40 +152,7 @@ final class CrashGuard {
     }
 
     /** The fast path of {@link #admit(Claim)}: returns true if the work may start now. */
-    synchronized boolean tryAdmit(Claim claim) {
-        return claim.starts() <= 1 && turns.isEmpty() && started.add(claim);
-    }
-
-    private synchronized Mono<Void> awaitSuspects(Claim claim) {
-        if (turns.isEmpty()) {
-            started.add(claim);
-            return Mono.empty();
-        }
-        return Mono.firstWithSignal(Mono.when(List.copyOf(turns)), Mono.defer(claim::lost))
-                .then(Mono.defer(() -> awaitSuspects(claim)));
-    }
-
-    private Mono<Void> awaitTurn(Claim claim) {
-        Sinks.Empty<Void> begun = Sinks.empty();
-        Sinks.Empty<Void> over = Sinks.empty();
-        Mono<Void> turn = over.asMono();
-        Mono<Void> quiet;
-        synchronized (this) {
-            Mono<Void> running = Mono.when(started.stream().map(Claim::ended).toList());
-            quiet = suspects.enqueue(turn).and(running.timeout(QUIET_WAIT_MAX, Mono.empty()));
-            turns.add(turn);
-        }
-        Mono.firstWithSignal(claim.ended(), begun.asMono().then(Mono.delay(ALONE_MAX)))
-                .subscribe(null, null, () -> {
-                    synchronized (this) {
-                        turns.remove(turn);
-                    }
-                    over.tryEmitEmpty();
-                });
-        return quiet.doOnSuccess(alone -> begun.tryEmitEmpty());
-    }
-
-    synchronized void ended(Claim claim) {
-        started.remove(claim);
+    boolean tryAdmit(Claim claim) {
+        return !claim.isRedelivered() && suspects.tryStart(claim);
     }
 }

@@ -185,7 +185,6 @@ public final class QueueConsumer {
 
     private synchronized void ended(Claim claim) {
         running.remove(claim);
-        crashes.ended(claim);
     }
 
     private synchronized List<Claim> running() {

@@ -12,6 +12,7 @@ import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class HealthyJobsTest {
     void aConsumerThatCouldNotResetTheCountDoesNotKeepOne() {
         simulate((ensemble, client) -> {
             List<Acl> acl = List.of(new Acl(Acl.READ | Acl.CREATE | Acl.WRITE, Acl.OPEN.identity()));
-            ensemble.await(fill(client, 1).then(client.raw().setAcl("/queue", acl)));
+            ensemble.await(fill(client, 1).then(client.at("/queue/starts").create("", spec -> spec.acl(acl))));
             restartConsumers(ensemble, Mono.never());
             assertStillQueued(ensemble);
         });
@@ -86,9 +87,10 @@ class HealthyJobsTest {
         });
     }
 
+    /** If the healthy job outlasts its turn, either job could have caused the third crash, and only a fourth tells which. */
     @ParameterizedTest
-    @CsvSource({"/other,5", "/other,100", "/queue,100"})
-    void aJobIsNotBlamedForAnotherInItsProcess(String crashingQueue, int workSeconds) {
+    @CsvSource({"/other,5,3", "/other,100,4", "/queue,100,4"})
+    void aJobIsNotBlamedForAnotherInItsProcess(String crashingQueue, int workSeconds, int crashesNeeded) {
         simulate((ensemble, client) -> {
             SharedQueue<Integer> crashing = SharedQueue.of(crashingQueue, Integer.class);
             ensemble.await(fill(client, 1).then(crashing.put(client, -1)));
@@ -106,7 +108,7 @@ class HealthyJobsTest {
                                     .attempts(3)
                                     .consume(own, 2, work))
                             .doOnNext(done::add));
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < crashesNeeded; i++) {
                 int before = crashes.get();
                 ensemble.runUntil(() -> crashes.get() > before, ofMinutes(3));
                 consumer.kill();
@@ -115,8 +117,71 @@ class HealthyJobsTest {
             }
             ensemble.runFor(ofSeconds(workSeconds + 15L));
             assertThat(done).containsExactly(0);
-            assertThat(crashes).hasValue(3);
+            assertThat(crashes).hasValue(crashesNeeded);
             assertThat(ensemble.await(crashing.failed(client).count())).isOne();
+        });
+    }
+
+    /** Either job may be the first in its queue, and may outlast the other's first turn. */
+    @ParameterizedTest
+    @CsvSource({"/queue,3,90,100,true", "/queue,3,90,100,false", "/other,3,300,2000,true", "/other,10,90,100,false"})
+    void aJobIsNotBlamedForALateCrash(
+            String crashingQueue, int attempts, int crashSeconds, int workSeconds, boolean crashingFirst) {
+        simulate((ensemble, client) -> {
+            SharedQueue<Integer> crashing =
+                    SharedQueue.of(crashingQueue, Integer.class).attempts(attempts);
+            Mono<?> bad = crashing.put(client, -1);
+            ensemble.await(
+                    crashingFirst
+                            ? bad.then(fill(client, 1)).then()
+                            : fill(client, 1).then(bad).then());
+            AtomicBoolean crashed = new AtomicBoolean();
+            List<Integer> done = new ArrayList<>();
+            Function<Integer, Mono<Integer>> work = n -> n < 0
+                    ? Mono.delay(ofSeconds(crashSeconds))
+                            .doOnNext(now -> crashed.set(true))
+                            .then(Mono.never())
+                    : Mono.delay(ofSeconds(workSeconds)).thenReturn(n);
+            SimulatedProcess consumer = ensemble.start(
+                    "a",
+                    own -> Flux.just(crashing, QUEUE)
+                            .flatMap(queue -> queue.consume(own, 2, work))
+                            .doOnNext(done::add));
+
+            int crashes = 0;
+            while (ensemble.await(QUEUE.size(client)) + ensemble.await(crashing.size(client)) > 0) {
+                ensemble.runFor(ofSeconds(5));
+                if (crashed.getAndSet(false)) {
+                    assertThat(++crashes).isLessThanOrEqualTo(Math.max(attempts, 6));
+                    consumer.kill();
+                    ensemble.runFor(ofSeconds(15));
+                    consumer.restart();
+                }
+            }
+            assertThat(done).containsExactly(0);
+            assertThat(ensemble.await(crashing.failed(client).count())).isOne();
+        });
+    }
+
+    @Test
+    void aLastStartIsNotBlamedForANewJob() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 1));
+            List<Integer> started = new ArrayList<>();
+            SimulatedProcess consumer = ensemble.start(
+                    "a", own -> QUEUE.consume(own, 2, n -> Mono.never().doFirst(() -> started.add(n))));
+            for (int crash = 1; crash <= 3; crash++) {
+                ensemble.runUntil(() -> started.contains(0));
+                if (crash == 3) {
+                    ensemble.await(QUEUE.put(client, 1));
+                    ensemble.runUntil(() -> started.contains(1), ofMinutes(2));
+                }
+                consumer.kill();
+                started.clear();
+                ensemble.runFor(ofSeconds(15));
+                consumer.restart();
+            }
+            ensemble.runUntil(() -> started.contains(0), ofMinutes(2));
         });
     }
 }
