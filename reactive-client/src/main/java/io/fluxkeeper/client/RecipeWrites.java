@@ -65,7 +65,7 @@ final class RecipeWrites {
             return operation;
         }
         ZnodePath path = ZnodePath.of(create.mode().isSequential() ? create.path() + "0" : create.path());
-        boolean top = path.contains(recipe);
+        boolean top = path.contains(recipe) || !create.mode().isEphemeral() && recipe.equals(path.parent());
         if (!top && !recipe.contains(path)) {
             return operation;
         }

@@ -25,7 +25,7 @@ final class InheritedAcls {
                 : create.acl();
     }
 
-    /** @param top whether the znode is a recipe's path or one of its ancestors */
+    /** @param top whether the znode is a recipe's path, an ancestor of that path, or a persistent child of it */
     static @Nullable List<Acl> of(@Nullable List<Acl> parent, boolean top, boolean ephemeral) {
         if (parent == null) {
             return null;

@@ -222,9 +222,11 @@ public final class TreePlan {
 
     /** Returns a recipe's new znode with the ACL that it inherits, unless it already has one. */
     Znode withInheritedAcl(ZnodePath path, Znode znode, Znode parent) {
-        return !inheritsAcls || parent.acl() == null || znode.acl() != null
-                ? znode
-                : znode.withInitialAcl(InheritedAcls.of(parent.acl(), path.contains(recipePath), znode.isEphemeral()));
+        if (!inheritsAcls || parent.acl() == null || znode.acl() != null) {
+            return znode;
+        }
+        boolean top = path.contains(recipePath) || !znode.isEphemeral() && recipePath.equals(path.parent());
+        return znode.withInitialAcl(InheritedAcls.of(parent.acl(), top, znode.isEphemeral()));
     }
 
     /** Whether a lock created this directory, and nobody has changed it since. */

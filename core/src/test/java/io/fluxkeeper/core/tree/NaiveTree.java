@@ -612,7 +612,11 @@ public final class NaiveTree {
 
     void inheritInRecipe(ZnodePath path) {
         if (inheritsAcls) {
-            inherit(path.value(), path.value().length() <= recipePath.value().length());
+            boolean directory =
+                    get(path.value()).owner == 0 && parentOf(path.value()).equals(recipePath.value());
+            inherit(
+                    path.value(),
+                    directory || path.value().length() <= recipePath.value().length());
         }
     }
 

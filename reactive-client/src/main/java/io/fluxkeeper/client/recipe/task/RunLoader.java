@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.task;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.PageState;
@@ -16,6 +17,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.layout.QueueLayout;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodeData;
@@ -53,7 +55,8 @@ final class RunLoader {
 
     /**
      * Creates the queue. The caller learns of that from the changed plan, so this completes only if the run must stay on its
-     * pages, because a client of 0.4.0 or earlier has submitted it or has worked on it.
+     * pages, because a client of 0.4.0 or earlier has submitted it or has worked on it, or because an ACL forbids the move,
+     * which needs more permissions than the pages do.
      */
     Mono<Void> createQueue() {
         // Later releases create the page states in the same transaction as the plan.
@@ -83,7 +86,8 @@ final class RunLoader {
                 .onErrorComplete(failure -> failure instanceof NodeExistsException faster
                         && queue.path().value().equals(faster.path()))
                 .then(Mono.<Void>never())
-                .onErrorComplete(NodeExistsException.class);
+                .onErrorComplete(failure -> failure instanceof NodeExistsException
+                        || failure instanceof RefusedException refused && refused.code() == ErrorCode.NO_AUTH);
     }
 
     /** Adds the tasks from the loader's position on. Each transaction also advances that position. */

@@ -17,6 +17,7 @@ import io.fluxkeeper.client.recipe.member.ServiceInstance;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -65,16 +66,21 @@ class RecipeAclsTest {
                         client -> Setting.of("/team/a/b", Long.class)
                                 .update(client, 1L, n -> n + 1)
                                 .repeat(1)),
-                new Use("queue", client -> SharedQueue.of("/team", String.class).put(client, "secret")));
+                new Use("queue", client -> SharedQueue.of("/team", String.class).put(client, "secret")),
+                new Use("tasks", client -> {
+                    Tasks<String, String> run = Tasks.of("/team", String.class, String.class);
+                    return run.submit(client, List.of("secret"))
+                            .then(run.work(client, Worker.named("a"), task -> Mono.just("result")));
+                }));
     }
 
     /** Without ADMIN, the client cannot read the digest that it would have to copy. */
-    private static FluxkeeperClient ownerOfTeam(SimulatedEnsemble ensemble) {
+    private static FluxkeeperClient ownerOfTeam(SimulatedEnsemble ensemble, int permissions) {
         FluxkeeperClient anna = ensemble.start(
                         "anna", options -> options.authenticate("digest", "anna:secret"), connected -> Mono.never())
                 .client();
         ensemble.runFor(Duration.ofSeconds(2));
-        List<Acl> acl = List.of(new Acl(Acl.CREATE | Acl.DELETE | Acl.READ, AUTHENTICATED));
+        List<Acl> acl = List.of(new Acl(permissions, AUTHENTICATED));
         ensemble.await(anna.at("/team").create("", spec -> spec.acl(acl)));
         return anna;
     }
@@ -82,8 +88,13 @@ class RecipeAclsTest {
     @ParameterizedTest
     @MethodSource("uses")
     void aStrangerCanNeitherReadNorChangeAnyZnode(Use use) {
+        assertClosed(use, Acl.READ | Acl.CREATE);
+        assertClosed(use, Acl.READ | Acl.CREATE | Acl.DELETE);
+    }
+
+    private static void assertClosed(Use use, int permissions) {
         Simulation.peers(1).seed(1).run(ensemble -> {
-            FluxkeeperClient anna = ownerOfTeam(ensemble);
+            FluxkeeperClient anna = ownerOfTeam(ensemble, permissions);
             FluxkeeperClient stranger = ensemble.client();
             CompletableFuture<Void> running =
                     Flux.from(use.start().apply(anna)).then().toFuture();
@@ -104,7 +115,7 @@ class RecipeAclsTest {
     @Test
     void aClosedLockPathGoesWithItsLastContenderAndFencedWritesKeepTheirAcl() {
         Simulation.peers(1).seed(1).run(ensemble -> {
-            FluxkeeperClient anna = ownerOfTeam(ensemble);
+            FluxkeeperClient anna = ownerOfTeam(ensemble, Acl.READ | Acl.CREATE | Acl.DELETE);
             ensemble.await(DistributedLock.of("/team/a/b")
                     .using(anna, fence -> fence.run(multi -> multi.create("/team/open", "x", CreateMode.PERSISTENT)))
                     .then());
