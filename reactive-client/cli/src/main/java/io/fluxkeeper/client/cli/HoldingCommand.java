@@ -91,7 +91,7 @@ abstract class HoldingCommand extends ServiceCommand {
         return Cli.REFUSED;
     }
 
-    /** Whether the program is a service, whose end stops its background processes. */
+    /** Whether the program is a service, whose failure stops its background processes. */
     boolean failsOver() {
         return false;
     }
@@ -127,7 +127,12 @@ abstract class HoldingCommand extends ServiceCommand {
             if (code != null || ending.stopped()) {
                 return code == null ? ending.exitCode() : code;
             }
-            ending.awaitSurvivors(); // or a second copy of the job would start beside them
+            Optional<String> survivors = ending.awaitSurvivors(grace);
+            if (survivors.isPresent()) {
+                console.printError("not starting " + command.get(0) + " again; stop its remaining processes first: "
+                        + survivors.get());
+                return Cli.REFUSED;
+            }
         }
     }
 

@@ -10,8 +10,8 @@ import picocli.CommandLine.Command;
         description = {
             "Runs a command while this process is the elected leader, and exits with that command's exit code.",
             "The command is stopped before another process can lead, and restarted",
-            "when this process is elected again. When the command ends, its background",
-            "processes are stopped, unless it has just started them and succeeded.",
+            "when this process is elected again. If the command exits with 0, its background",
+            "processes keep the leadership; otherwise they are stopped.",
             ""
         })
 final class LeadCommand extends HoldingCommand {

@@ -176,7 +176,7 @@ class JobControlIT extends ShellScripts {
     }
 
     @ParameterizedTest
-    @CsvSource({"exit 3, 3", "sleep 14, 0"})
+    @CsvSource({"exit 3, 3", "kill -KILL $$, 137"})
     void aStandbyTakesOverFromAServerThatLeftAProcessBehind(String server, int code) throws Exception {
         ChildProcess lead =
                 startScript("exec fluxkeeper lead /l -- sh -c 'trap \"\" TERM; sh worker & " + server + "'");
@@ -186,9 +186,11 @@ class JobControlIT extends ShellScripts {
         assertThat(lead.awaitExit(DEADLINE)).isEqualTo(code);
     }
 
-    @Test
-    void aServerThatItsStartScriptLeftRunningStaysTheLeader() throws Exception {
-        startScript("exec fluxkeeper lead /l -- sh -c 'sh worker &'");
+    @ParameterizedTest
+    @ValueSource(ints = {0, 13})
+    void aServerThatItsStartScriptLeftRunningStaysTheLeader(int startSeconds) throws Exception {
+        startScript("exec fluxkeeper lead /l -- sh -c 'sh worker & sleep " + startSeconds + "'")
+                .awaitLine(line -> line.contains("background processes"));
         assertLockIsKeptUntilTheWorkerFinishes(QUIET);
     }
 
@@ -231,16 +233,20 @@ class JobControlIT extends ShellScripts {
     }
 
     /** Like sudo, the wrapper relays SIGTERM to a worker of another user, which the command line may not signal. */
-    private ChildProcess startWrappedWorker(String onSigterm) throws Exception {
-        assumeTrue(run("id", "-u").output().strip().equals("0"), "only root can start a process of another user");
+    private ChildProcess startWrappedWorker(String command, String onSigterm) throws Exception {
+        String withoutKill = "setpriv --bounding-set -kill --inh-caps -kill ";
+        assumeTrue(
+                script("[ $UID = 0 ] && " + withoutKill + "setpriv --reuid 65534 true")
+                                .code()
+                        == 0,
+                "starting a process of another user needs root's capabilities and setpriv");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         write("wrapper", """
         $SIG{TERM} = sub { $> = 65534; kill 'TERM', $worker };
         $worker = fork or exec qw(setpriv --reuid 65534 sh -c), 'trap "%s" TERM; . ./worker';
         wait;
         """.formatted(onSigterm));
-        ChildProcess lock =
-                startScript("exec setpriv --bounding-set -kill --inh-caps -kill fluxkeeper lock /l -- perl wrapper");
+        ChildProcess lock = startScript("exec " + withoutKill + "fluxkeeper " + command + " /l -- perl wrapper");
         awaitWorker();
         return lock;
     }
@@ -248,7 +254,7 @@ class JobControlIT extends ShellScripts {
     @ParameterizedTest
     @CsvSource({"touch terminated; exit, perl was stopped", "touch terminated, perl could not be stopped"})
     void aWrappedJobGetsSigtermWhenTheLockIsDeleted(String onSigterm, String message) throws Exception {
-        ChildProcess lock = startWrappedWorker(onSigterm);
+        ChildProcess lock = startWrappedWorker("lock", onSigterm);
         client.raw().deleteSubtree("/l", true).block(DEADLINE);
         assertThat(lock.awaitExit(DEADLINE)).isOne();
         assertThat(file("terminated")).isNotNull();
@@ -257,7 +263,29 @@ class JobControlIT extends ShellScripts {
 
     @Test
     void theWatchdogStopsAWrappedJob() throws Exception {
-        startWrappedWorker("exit").signal("KILL");
+        startWrappedWorker("lock", "exit").signal("KILL");
         await().until(() -> !workerRuns());
+    }
+
+    @Test
+    void aLeaderQueuesAgainOnceItsSurvivorHasEnded() throws Exception {
+        ChildProcess lead = startWrappedWorker("lead", "true");
+        String survivor = file("pid");
+        client.raw().deleteSubtree("/l", true).block(DEADLINE);
+        lead.awaitLine(line -> line.contains("could not be stopped"));
+        await().during(QUIET).until(() -> survivor.equals(file("pid")));
+        write("finish", "");
+        assertThat(lead.awaitExit(DEADLINE)).isZero();
+        assertThat(file("pid")).isNotEqualTo(survivor);
+    }
+
+    @Test
+    void aLeaderExitsIfItsSurvivorOutlastsTheGracePeriod() throws Exception {
+        ChildProcess lead = startWrappedWorker("lead --grace 1s", "true");
+        String survivor = file("pid");
+        client.raw().deleteSubtree("/l", true).block(DEADLINE);
+        assertThat(lead.awaitExit(DEADLINE)).isOne();
+        assertThat(lead.output()).contains("not starting perl again", "(" + survivor.strip() + ")");
+        assertThat(file("pid")).isEqualTo(survivor);
     }
 }

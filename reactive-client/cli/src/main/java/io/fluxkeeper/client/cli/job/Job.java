@@ -44,9 +44,6 @@ public final class Job {
     /** The parents, such as {@code sudo}, of processes that this user may not signal, and when each got SIGTERM. */
     private final Map<ProcessHandle, Long> wrappers = new HashMap<>();
 
-    /** When a scan first saw each process, by {@link System#nanoTime}. */
-    private final Map<ProcessHandle, Long> seenAt = new HashMap<>();
-
     private Set<ProcessHandle> running;
 
     /** @throws IOException with a message for the user, if the program cannot be started */
@@ -128,16 +125,7 @@ public final class Job {
             }
         }
         running = found;
-        seenAt.keySet().retainAll(found);
-        found.forEach(process -> seenAt.putIfAbsent(process, System.nanoTime()));
         return reaped;
-    }
-
-    /** Whether one of the processes has no parent among them, and appeared after that {@link System#nanoTime}. */
-    boolean hasOrphanSince(List<ProcessHandle> processes, long nanos) {
-        return processes.stream()
-                .anyMatch(process -> seenAt.getOrDefault(process, nanos) - nanos >= 0
-                        && process.parent().filter(processes::contains).isEmpty());
     }
 
     static boolean runs(ProcessHandle process) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -43,11 +44,8 @@ public final class JobSupervisor {
     /** A second Ctrl-C within this time starts the grace period. */
     private static final Duration REPEAT_WINDOW = Duration.ofSeconds(2);
 
-    /** How long the processes that an ended service has left behind may keep a standby waiting. */
+    /** How long the processes that a failed service has left behind may keep a standby waiting. */
     private static final Duration FAILURE_GRACE_MAX = Duration.ofSeconds(5);
-
-    /** A program that succeeds this soon after starting a process is a start script, and that process is the service. */
-    private static final Duration START_SCRIPT_TIME_MAX = Duration.ofSeconds(10);
 
     /** An application that calls the command line as a library keeps its signals and its orphans. */
     private static volatile boolean ownsProcess;
@@ -57,7 +55,7 @@ public final class JobSupervisor {
      *
      * @param grace the time between a request to stop and SIGKILL, while the lock is held
      * @param leavesBackground whether the program's regular exit ends the job
-     * @param failsOver whether the service's end stops its background processes, so that a standby can take over
+     * @param failsOver whether an exit code other than 0 stops the background processes, so that a standby can take over
      */
     public record Rules(Duration grace, boolean leavesBackground, boolean failsOver) {}
 
@@ -69,11 +67,14 @@ public final class JobSupervisor {
      * @param survivors the processes that could not be stopped after the lock was lost
      */
     public record Ending(int exitCode, boolean lost, boolean stopped, List<ProcessHandle> survivors) {
-        /** Waits without a time limit, as for the job itself. */
-        public void awaitSurvivors() throws InterruptedException {
-            while (survivors.stream().anyMatch(Job::runs)) {
+        /** Waits for the survivors to end. Returns the names of those that outlast the limit, if any. */
+        public Optional<String> awaitSurvivors(Duration limit) throws InterruptedException {
+            long start = System.nanoTime();
+            while (survivors.stream().anyMatch(Job::runs) && System.nanoTime() - start < limit.toNanos()) {
                 Thread.sleep(Job.POLL_INTERVAL.toMillis());
             }
+            List<ProcessHandle> left = survivors.stream().filter(Job::runs).toList();
+            return left.isEmpty() ? Optional.empty() : Optional.of(describe(left));
         }
     }
 
@@ -96,7 +97,6 @@ public final class JobSupervisor {
     private long scannedAt;
     private long insistsUntil;
     private long exitedAt = NEVER;
-    private long serviceEndedAt = NEVER;
     private long killAt = NEVER;
 
     /** @param sessionLeft the time until another client could acquire the lock */
@@ -189,13 +189,10 @@ public final class JobSupervisor {
                 }
                 terminate(job, Collections.min(List.of(lossGraceMax, left.dividedBy(2))));
             }
-            if (rules.failsOver && exitedAt != NEVER && serviceEndedAt == NEVER && !hasLeftAService(job, running)) {
-                serviceEndedAt = elapsed();
-            }
-            if (exitedAt != NEVER && hasEnded(running) || elapsed() >= killAt && !kill(job) && lost) {
+            if (exitedAt != NEVER && hasEnded(job, running) || elapsed() >= killAt && !kill(job) && lost) {
                 break;
             }
-            if (serviceEndedAt != NEVER && stopCode == null && !lost) {
+            if (hasServiceFailed(job) && stopCode == null && !lost) {
                 failOver(job);
             }
             renewWatchdog(running);
@@ -242,7 +239,7 @@ public final class JobSupervisor {
     }
 
     /** Decides, after the program has exited, whether the remaining processes still need the lock. */
-    private boolean hasEnded(List<ProcessHandle> running) {
+    private boolean hasEnded(Job job, List<ProcessHandle> running) {
         if (running.isEmpty() || killAt != NEVER) {
             return running.isEmpty();
         }
@@ -253,25 +250,24 @@ public final class JobSupervisor {
             notice("warning: a daemon continues without the lock: ", describe(running));
             return true;
         }
-        if (serviceEndedAt == NEVER && elapsed() - exitedAt > SCAN_INTERVAL.toNanos()) {
+        if (!hasServiceFailed(job) && elapsed() - exitedAt > SCAN_INTERVAL.toNanos()) {
             notice("keeping the lock for background processes (see --leave-background): ", describe(running));
         }
         return false;
     }
 
-    private boolean hasLeftAService(Job job, List<ProcessHandle> running) {
-        long since = startNanos + exitedAt - START_SCRIPT_TIME_MAX.toNanos();
-        return job.main().exitValue() == 0
-                && (job.hasOrphanSince(running, since) || job.hasOrphanSince(job.scan(), since));
+    /** A program that succeeds may be a start script, whose background processes are the service. */
+    private boolean hasServiceFailed(Job job) {
+        return rules.failsOver && exitedAt != NEVER && job.main().exitValue() != 0;
     }
 
     /** Stops what the service has left behind. A request to stop that arrives meanwhile gets the full grace period. */
     private void failOver(Job job) {
         notice(
-                "the command has ended; stopping its background processes, so that a standby can take over: ",
+                "the command has failed; stopping its background processes, so that a standby can take over: ",
                 describe(job.known()));
         terminate(job, rules.grace);
-        if (elapsed() - serviceEndedAt >= FAILURE_GRACE_MAX.toNanos()) {
+        if (elapsed() - exitedAt >= FAILURE_GRACE_MAX.toNanos()) {
             killAt = Math.min(killAt, elapsed());
         }
     }
