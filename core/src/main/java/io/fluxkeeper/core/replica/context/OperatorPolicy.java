@@ -7,7 +7,7 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.undo.UndoLimits;
+import io.fluxkeeper.core.undo.UndoSettings;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
@@ -115,7 +115,7 @@ public final class OperatorPolicy {
                 SettingDefinition.UNDO_MILLIS, current.settings().undoMillis());
         long bytesMax = changes.getOrDefault(
                 SettingDefinition.UNDO_BYTES_MAX, current.settings().undoBytesMax());
-        return UndoLimits.wouldShorten(current.undo(), keptMillis, bytesMax)
+        return UndoSettings.wouldShorten(current.undo(), keptMillis, bytesMax)
                 ? Action.SHORTEN_PAST
                 : Action.CHANGE_SETTINGS;
     }
