@@ -1,9 +1,7 @@
 package io.fluxkeeper.core.tree;
 
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,23 +23,6 @@ public final class Ancestry {
                 visitor.accept(acl, at.path.length());
             }
         }
-    }
-
-    /**
-     * Tests the current znodes above a deleted one, up to the nearest that is as old as it. False if that znode still exists.
-     *
-     * @param czxid the transaction that created the deleted znode
-     */
-    public static boolean anyAboveDeleted(ZnodeTree tree, String path, Zxid czxid, BiPredicate<String, Znode> test) {
-        for (ZnodeEntry at = deepest(tree, path); at != null; at = tree.parentOf(at)) {
-            if (at.path.length() < path.length() && test.test(at.path, at.znode)) {
-                return true;
-            }
-            if (at.znode.czxid <= czxid.value()) {
-                break;
-            }
-        }
-        return false;
     }
 
     /** Returns the shortest prefix of the path that does not exist, or the path itself if it exists. */

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.tree.AncestorGuard;
 import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
@@ -264,36 +265,38 @@ public final class PastScan implements UndoScan {
         return reply instanceof ServerReply.Past page ? withGaps(page, gaps) : reply;
     }
 
-    /**
-     * A recursive ACL change misses the znodes that were deleted earlier, so their ancestors guard them, up to the nearest surviving one. A
-     * client that the deleted znode's ACL names is shut out only by an ancestor that it could once read.
-     */
+    /** Applies the {@link AncestorGuard} to the current ancestors, and to the versions of them that the records show. */
     private boolean isClosedFromAbove() {
         String top = request.path().value();
         PathVersions own = found.getOrDefault(Labels.keyOf(top), above.get(top.length()));
         if (own == null || own.last == null) {
             return false;
         }
-        boolean open = AccessRules.isWorldReadable(own.last.acl());
         Gaps gaps = Gaps.after(cut, log, scanned);
+        AncestorGuard guard = new AncestorGuard(
+                AccessRules.isWorldReadable(own.last.acl()),
+                ancestor -> versionsOf(ancestor).everReadable || gaps.lostUpTo(ancestor) > 0);
         String path = Ancestry.firstMissing(tree, top);
         while (path.length() > 1) {
             path = ZnodeTree.parentOf(path);
-            if (wasClosed(path, open, gaps)) {
+            if (wasClosed(path, guard)) {
                 return true;
             } else if (hasSurvived(path)) {
                 break;
             }
         }
         return above.subMap(path.length(), top.length()).keySet().stream()
-                .anyMatch(length -> wasClosed(top.substring(0, length), open, gaps));
+                .anyMatch(length -> wasClosed(top.substring(0, length), guard));
     }
 
-    private boolean wasClosed(String ancestor, boolean open, Gaps gaps) {
-        PathVersions versions = above.getOrDefault(ancestor.length(), new PathVersions());
+    private PathVersions versionsOf(String ancestor) {
+        return above.getOrDefault(ancestor.length(), new PathVersions());
+    }
+
+    private boolean wasClosed(String ancestor, AncestorGuard guard) {
         Znode now = tree.get(ancestor);
-        return (!versions.readable || now != null && !reader.may(Acl.READ, now))
-                && (open || versions.everReadable || gaps.lostUpTo(ancestor) > 0);
+        return (!versionsOf(ancestor).readable || now != null && !reader.may(Acl.READ, now))
+                && guard.isHiddenBy(ancestor);
     }
 
     private ServerReply.Past withGaps(ServerReply.Past page, Gaps gaps) {

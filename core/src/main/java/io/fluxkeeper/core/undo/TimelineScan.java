@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.tree.Ancestry;
+import io.fluxkeeper.core.tree.AncestorGuard;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.AccessRules;
@@ -152,10 +152,9 @@ public final class TimelineScan implements UndoScan {
             return !readable && old.creates() != 0;
         }
         if (path.equals(top)) {
-            return !readable
-                    || AccessRules.isWorldReadable(old.acl())
-                            && Ancestry.anyAboveDeleted(
-                                    tree, top, old.czxid(), (above, ancestor) -> !reader.may(Acl.READ, ancestor));
+            // A revocation shows in the ancestor's own record.
+            AncestorGuard guard = new AncestorGuard(AccessRules.isWorldReadable(old.acl()), ancestor -> false);
+            return !readable || guard.isHidden(tree, top, old.czxid(), ancestor -> reader.may(Acl.READ, ancestor));
         }
         Znode now = tree.get(path);
         return now != null && old.isSameZnodeAs(now) ? readable && !reader.may(Acl.READ, now) : !readable;

@@ -4,10 +4,13 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.tree.AncestorGuard;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.PathTrie;
+import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -140,8 +143,17 @@ final class AclHistory {
         });
     }
 
+    /** Applies the {@link AncestorGuard} to a logged change. A delete has no data to hide. */
+    boolean isHiddenFromAbove(Change change, boolean unprotected, ZnodeTree tree, AclFilter filter) {
+        Stat stat = change.stat();
+        return stat != null
+                && change.type() != ChangeType.DELETED
+                && new AncestorGuard(unprotected, path -> hasAllowedSince(change, path, filter::allows))
+                        .isHidden(tree, change.path().value(), stat.czxid(), ancestor -> filter.allows(ancestor.acl()));
+    }
+
     /** Whether a path has been open, or has had an ACL that passes the test, at some time after the change. */
-    boolean hasAllowedSince(Change change, String path, Predicate<List<Acl>> allows) {
+    private boolean hasAllowedSince(Change change, String path, Predicate<List<Acl>> allows) {
         PathEntry entry = byPath.get(path);
         return entry != null
                 && (entry.openUntil.isAfter(change.zxid())

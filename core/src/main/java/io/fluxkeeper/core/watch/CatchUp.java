@@ -11,7 +11,6 @@ import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -310,23 +309,12 @@ final class CatchUp {
         PathAcls acls = PathAcls.since(change, tree, log.acls());
         Visibility visibility =
                 subscription.filtered(Visibility.of(change, acls, subscription.aclFilter, subscription.interest));
-        return visibility != Visibility.HIDDEN && subscription.withData && wasClosedFromAbove(change)
+        // A live watch shows an open znode below a closed one, so only a revocation ends the replay.
+        return visibility != Visibility.HIDDEN
+                        && subscription.withData
+                        && log.acls().isHiddenFromAbove(change, false, tree, subscription.aclFilter)
                 ? Visibility.RESET
                 : visibility;
-    }
-
-    /** A recursive ACL change misses the znodes that were deleted earlier, so closing an ancestor ends the replay of their data. */
-    private boolean wasClosedFromAbove(Change change) {
-        Stat stat = change.stat();
-        AclFilter filter = subscription.aclFilter;
-        return stat != null
-                && change.type() != ChangeType.DELETED
-                && Ancestry.anyAboveDeleted(
-                        tree,
-                        change.path().value(),
-                        stat.czxid(),
-                        (path, ancestor) -> !filter.allows(ancestor.acl())
-                                && log.acls().hasAllowedSince(change, path, filter::allows));
     }
 
     /**

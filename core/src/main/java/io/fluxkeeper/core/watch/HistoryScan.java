@@ -6,7 +6,6 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.HistoryEntry;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
@@ -160,8 +159,12 @@ public final class HistoryScan {
             }
             EventType type = visibility.event();
             Stat stat = type == EventType.DELETED ? null : change.stat();
+            boolean hidden = type != null
+                    && stat != null
+                    && aclFilter.isLimited()
+                    && log.acls().isHiddenFromAbove(change, AccessRules.isWorldReadable(change.acl()), tree, aclFilter);
             if (type != null
-                    && !(stat != null && aclFilter.isLimited() && isClosedFromAbove(change, stat))
+                    && !hidden
                     && !add(
                             change.zxid(),
                             type,
@@ -171,17 +174,6 @@ public final class HistoryScan {
             }
         }
         return true;
-    }
-
-    /** A recursive ACL change misses the znodes that were deleted earlier, so their ancestors guard them, as in the undo log. */
-    private boolean isClosedFromAbove(Change change, Stat stat) {
-        return Ancestry.anyAboveDeleted(
-                tree,
-                change.path().value(),
-                stat.czxid(),
-                (path, ancestor) -> !aclFilter.allows(ancestor.acl())
-                        && (AccessRules.isWorldReadable(change.acl())
-                                || log.acls().hasAllowedSince(change, path, aclFilter::allows)));
     }
 
     private Deque<Match> matchesNewestFirst(BlockReader block) {
