@@ -11,7 +11,7 @@ final class SubtreeShares implements BlockOrder {
     /** A block below this depth counts towards its ancestor at this depth. */
     private static final int DEPTH_MAX = 8;
 
-    private final Directory root = new Directory("");
+    private Directory root = new Directory("");
     private int directories;
 
     private static final class Directory {
@@ -38,6 +38,11 @@ final class SubtreeShares implements BlockOrder {
     @Nullable UndoBlock excess(SealedBlocks blocks, long weightMax) {
         boolean full = blocks.weight() > weightMax || blocks.count() + directories > SealedBlocks.ENTRIES_MAX;
         return full && blocks.count() > 0 ? victim() : null;
+    }
+
+    void clear() {
+        root = new Directory("");
+        directories = 0;
     }
 
     @Override

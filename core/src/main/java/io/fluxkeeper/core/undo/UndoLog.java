@@ -52,8 +52,11 @@ public final class UndoLog implements TreePlan.Replacements {
     private final LastPurge lastPurge;
     final Retention retention;
 
-    /** Decides what to drop at semantics version 7; null from then on. */
-    private @Nullable SubtreeShares subtrees;
+    /** Decides what to drop until the log is {@link #tiered}. */
+    private final SubtreeShares subtrees = new SubtreeShares();
+
+    /** Whether the rules of {@link SemanticsVersion#RESTORE_POINTS} apply. */
+    private boolean tiered;
 
     /** The small rows of this semantics version, without the horizons. */
     private final List<SmallRow> smallRows = new ArrayList<>();
@@ -73,7 +76,6 @@ public final class UndoLog implements TreePlan.Replacements {
     public UndoLog(Hash hashes) {
         this.hashes = hashes;
         open = new OpenRecords(hashes);
-        subtrees = new SubtreeShares();
         blocks = new SealedBlocks(hashes, subtrees);
         brief = new BriefVersions(hashes);
         lastPurge = new LastPurge(hashes);
@@ -96,8 +98,9 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private void useTiers() {
-        if (subtrees != null) {
-            subtrees = null;
+        if (!tiered) {
+            tiered = true;
+            subtrees.clear();
             blocks.orderBy(retention.shares);
             smallRows.addAll(retention.rows());
         }
@@ -162,7 +165,7 @@ public final class UndoLog implements TreePlan.Replacements {
         if (newMinute) {
             expire(dropped, Math.min(millis - retentionMillis, dropped.expiredMillis() + EXPIRY_STEP_MILLIS));
         }
-        if (subtrees == null) {
+        if (tiered) {
             if (newMinute) {
                 retention.room.startMinute(dropped.expiredMillis(), retentionMillis);
             }
@@ -203,7 +206,7 @@ public final class UndoLog implements TreePlan.Replacements {
         if (after != null && overwritten && before.hasMzxidOf(after)) {
             return;
         }
-        Tier tier = subtrees == null
+        Tier tier = tiered
                 ? Retention.tierOf(
                         before, after, timeMillis, dropped.steadyFrom().zxid())
                 : Tier.UNRANKED;
@@ -244,7 +247,7 @@ public final class UndoLog implements TreePlan.Replacements {
         if (horizons == null) {
             return;
         }
-        if (subtrees != null) {
+        if (!tiered) {
             open.sealIfFull(weightMax, seal);
             for (UndoBlock victim; (victim = subtrees.excess(blocks, weightMax - open.weight())) != null; ) {
                 drop(victim);
@@ -280,12 +283,6 @@ public final class UndoLog implements TreePlan.Replacements {
         Objects.requireNonNull(horizons).raise(block.label, block.last, false);
     }
 
-    /** Whether an accident whose records have this weight would be kept whole. */
-    boolean hasRoomFor(long accident) {
-        Room room = retention.room;
-        return room.limit == 0 || accident <= (subtrees == null ? room.newestBytes() : room.limit - weight());
-    }
-
     /** Whether {@link #shrink} would free anything. */
     public boolean canShrink() {
         return weight() > shrunkBytes();
@@ -297,7 +294,7 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** The weight of the largest delete that a full log keeps; null if it keeps any. Semantics version 7 drops large subtrees first. */
     public @Nullable Long undoableBytes() {
-        if (subtrees != null) {
+        if (!tiered) {
             return shrunkBytes();
         }
         return retention.room.limit == 0 ? null : retention.room.limit / 4 * 3;
@@ -350,7 +347,7 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private void notePurge() {
-        if (subtrees == null) {
+        if (tiered) {
             lastPurge.set(zxid);
         }
     }

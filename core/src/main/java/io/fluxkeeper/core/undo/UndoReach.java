@@ -23,7 +23,8 @@ public record UndoReach(long millis, boolean shortened, long bytes) {
         Set<String> purged = horizons.purges().keySet();
         Horizons.Limit unpurged = horizons.of(label -> !purged.contains(label));
         Horizons.Limit horizon = horizons.of(label -> true);
-        boolean shortened = diskFull || !log.hasRoomFor(Room.weightOf(tree));
+        Long undoable = log.undoableBytes();
+        boolean shortened = diskFull || undoable != null && Room.weightOf(tree) > undoable;
         long oldest = lastMissing(log, horizon, Lifetime.FLEETING).timeMillis();
         for (Lifetime period : Lifetime.periodic()) {
             Moment dropped = lastMissing(log, unpurged, period);

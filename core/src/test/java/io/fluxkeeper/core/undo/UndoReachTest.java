@@ -50,6 +50,16 @@ class UndoReachTest {
         assertThat(reach().millis() >= 3 * HOUR).isEqualTo(!shortened);
     }
 
+    @ParameterizedTest
+    @CsvSource({"7, 2", "8, 13"})
+    void theAlertAgreesWithTheWarningBeforeADelete(int version, int mebibytes) {
+        peer = new UndoHarness(version, 16 * MIB);
+        fill("/app", mebibytes);
+
+        assertThat(peer.log().undoableBytes()).isLessThan((long) mebibytes * MIB);
+        assertThat(reach().shortened()).isTrue();
+    }
+
     @Test
     void settingsThatLeaveTooLittleShowBeforeAnAccident() {
         fill("/app", 4);
