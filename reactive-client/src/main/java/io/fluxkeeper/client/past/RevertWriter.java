@@ -99,7 +99,7 @@ public final class RevertWriter {
                 })
                 .onErrorResume(RefusedException.class, refused -> {
                     Integer index = refused.refused().failedOperation();
-                    if (index == null || !RevertPlan.isConflict(refused.code())) {
+                    if (index == null || !isConflict(refused.code(), operations.get(index))) {
                         return Mono.error(refused);
                     }
                     ZnodePath path = ZnodePath.of(operations.get(index).target());
@@ -113,6 +113,14 @@ public final class RevertWriter {
                                     orphan ? Objects.requireNonNull(path.parent())::contains : path::equals)
                             .doOnSuccess(none -> left.addAll(0, counter));
                 });
+    }
+
+    /** A directory that another client has created may have an ACL under which its counter cannot be raised. */
+    private boolean isConflict(ErrorCode code, Operation failed) {
+        return RevertPlan.isConflict(code)
+                || code == ErrorCode.NO_AUTH
+                        && failed instanceof RecipeOperation.Sequence counter
+                        && conflicts.contains(counter.path());
     }
 
     /** A directory that another client has created still needs its counter, or it would give out the names of restored children. */

@@ -1,9 +1,12 @@
 package io.fluxkeeper.core.revert;
 
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastZnode;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,23 @@ final class RestoredAcl {
     /** The inverse of {@link #explicit}. */
     static @Nullable List<Acl> forRequest(List<Acl> acl) {
         return acl.equals(OPEN) ? null : acl;
+    }
+
+    /**
+     * Lets the operations that create a znode also raise its counter, which needs ADMIN. The creator chooses the ACL, and the same
+     * transaction revokes the extra entry, so no other client can use it.
+     */
+    static List<Operation> withTemporaryAdmin(List<Operation> creation) {
+        if (!(creation.get(creation.size() - 1) instanceof RecipeOperation.Sequence counter)) {
+            return creation;
+        }
+        Operation.Create create = (Operation.Create) creation.get(0);
+        List<Acl> wider = new ArrayList<>(explicit(create.acl()));
+        wider.add(new Acl(Acl.ADMIN, Identity.ANYONE));
+        List<Operation> operations = new ArrayList<>(creation);
+        operations.set(0, new Operation.Create(create.path(), create.data(), create.mode(), wider, create.ttl()));
+        operations.add(new Operation.SetAcl(counter.path(), create.acl(), Operation.ANY_VERSION));
+        return operations;
     }
 
     /** Whether the ACL has password digests, which a client without the ADMIN permission sees only masked. */

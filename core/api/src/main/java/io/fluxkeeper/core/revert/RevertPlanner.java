@@ -54,6 +54,9 @@ public final class RevertPlanner {
     private long bytes;
     private long valueBytes;
 
+    /** Between two transactions, a program could be given the name of a sequential child that is not back yet. */
+    private boolean maySplit;
+
     private static final class Node {
         final PastEntry entry;
         final RevertWrite.@Nullable Value value;
@@ -64,8 +67,8 @@ public final class RevertPlanner {
         /** The children that the revert creates. Each raises this znode's counter by one. */
         int createdChildren;
 
-        /** Whether the counter must have its old value before the children are back. */
-        boolean reservesNames;
+        /** Whether any of those children has a sequential name. */
+        boolean createsSequential;
 
         boolean deletable;
         boolean deletes;
@@ -120,7 +123,7 @@ public final class RevertPlanner {
         }
         for (PastEntry entry : page.entries()) {
             ZnodePath missing = page.missing();
-            if (missing != null) {
+            if (missing != null && entry.then() != null) {
                 throw failure(
                         ErrorCode.NO_NODE,
                         missing,
@@ -235,27 +238,12 @@ public final class RevertPlanner {
         nodes.descendingMap().values().forEach(this::findDeletable);
         nodes.values().forEach(this::decide);
         RevertPlan plan = build();
-        boolean maySplit = plan.transactions().size() > 1 || options.partial();
-        return maySplit && reserveNames() ? build() : plan;
+        maySplit = plan.transactions().size() > 1 || options.partial();
+        return maySplit && nodes.values().stream().anyMatch(node -> node.createsSequential) ? build() : plan;
     }
 
-    /**
-     * Between two transactions, a program could be given the name of a sequential child that is not back yet. Marks the parents of
-     * such children, and returns whether there are any.
-     */
-    private boolean reserveNames() {
-        boolean any = false;
-        for (Node node : nodes.values()) {
-            Node parent = node.creates
-                            && SEQUENTIAL.matcher(node.entry.path().value()).find()
-                    ? parentOf(node)
-                    : null;
-            if (parent != null) {
-                parent.reservesNames = true;
-                any = true;
-            }
-        }
-        return any;
+    private static boolean isSequential(ZnodePath path) {
+        return SEQUENTIAL.matcher(path.name()).find();
     }
 
     private RevertPlan build() {
@@ -317,6 +305,7 @@ public final class RevertPlanner {
         node.creates = then != null && node.blocked == null && (now == null || node.deletes);
         if (node.creates && parent != null) {
             parent.createdChildren++;
+            parent.createsSequential |= isSequential(node.entry.path());
         }
     }
 
@@ -346,7 +335,7 @@ public final class RevertPlanner {
         ZnodePath path = node.entry.path();
         List<String> notes = new ArrayList<>();
         List<Operation> operations = new ArrayList<>();
-        if (!node.entry.sameData() && SEQUENTIAL.matcher(path.value()).find()) {
+        if (!node.entry.sameData() && isSequential(path)) {
             leftOut.put(path, "its sequential name is in use again, with other data");
         } else if (node.entry.differs()) {
             notes.add("it was created again, and keeps its new data and ACL");
@@ -389,8 +378,8 @@ public final class RevertPlanner {
     /** Adds the operations that restore the data of an existing znode, and the version if it was created again. */
     private void setData(PastEntry entry, PastZnode then, PastZnode now, List<Operation> operations) {
         int version = versionOf(entry, then);
-        boolean behind = !then.stat().czxid().equals(now.stat().czxid())
-                && version > now.stat().version();
+        boolean createdAgain = !then.stat().czxid().equals(now.stat().czxid());
+        boolean behind = createdAgain && version > now.stat().version();
         if (!entry.sameData() || behind && restoresVersions()) {
             operations.add(new Operation.SetData(entry.path(), null, Operation.ANY_VERSION));
         }
@@ -398,6 +387,9 @@ public final class RevertPlanner {
             operations.add(new RecipeOperation.Versions(entry.path(), version, 0));
         } else if (behind && version > now.stat().version() + operations.size()) {
             warnings.lowersVersion(entry.path());
+        }
+        if (createdAgain && !entry.sameData()) {
+            warnings.deletes(entry.path());
         }
         if (entry.since() != null && entry.since().increased()) {
             warnings.lowersNumber(entry.path());
@@ -417,7 +409,8 @@ public final class RevertPlanner {
         operations.add(new Operation.Create(path.value(), null, mode, RestoredAcl.forRequest(acl), then.ttlMillis()));
         raiseVersions(node.entry, then, operations);
         raiseCounter(node, then, 0, operations, notes);
-        writes.add(path, null, operations, node.value);
+        writes.add(
+                path, null, node.entry.admin() ? operations : RestoredAcl.withTemporaryAdmin(operations), node.value);
         return new RevertStep(
                 path, node.deletes ? RevertStep.Action.REPLACE : RevertStep.Action.CREATE, false, false, joined(notes));
     }
@@ -480,15 +473,19 @@ public final class RevertPlanner {
     }
 
     /** Makes the counter reach its old value by the time the children are back, so that no sequential name is given out twice. */
-    private static void raiseCounter(
-            Node node, PastZnode then, int current, List<Operation> operations, List<String> notes) {
-        boolean atOnce = node.reservesNames && then.sequence() < Integer.MAX_VALUE - node.createdChildren;
+    private void raiseCounter(Node node, PastZnode then, int current, List<Operation> operations, List<String> notes) {
+        boolean atOnce =
+                maySplit && node.createsSequential && then.sequence() < Integer.MAX_VALUE - node.createdChildren;
         long next = (long) then.sequence() - (atOnce ? 0 : node.createdChildren);
         if (next <= current) {
             return;
         }
-        if (node.entry.admin()) {
+        if (node.entry.admin() || node.creates) {
             operations.add(new RecipeOperation.Sequence(node.entry.path(), (int) next));
+        } else if (node.createsSequential) {
+            leftOut.put(
+                    node.entry.path(),
+                    "its sequential names may be given out twice, because restoring its counter needs the ADMIN permission");
         } else {
             notes.add("its counter of sequential children is not restored, because that needs the ADMIN permission");
         }
