@@ -5,9 +5,6 @@ import { openPast } from "./route.js";
 import { $, button, createElement } from "./text.js";
 import { counted, number, time } from "./units.js";
 
-/** Deletions that are this close may be parts of one accident. */
-const NEARBY_MILLIS = 600_000;
-
 let latest = null; // the request whose reply is to be shown
 
 export async function show(path, open) {
@@ -20,17 +17,15 @@ export async function show(path, open) {
   }
 }
 
-/** Warns of the znodes that were deleted shortly before this deletion of the shown timeline, and are still missing. */
+/** Warns of the znodes that were deleted before this deletion of the shown timeline, and are still missing. */
 export async function warningsAbout(deletion) {
   const items = await latest.then(reply => reply.items, () => []);
   const chosen = items.findIndex(event => event.deletion === deletion);
   if (items[chosen]?.extended) {
     return ["this deletion may have begun earlier, and only its last part is restored; the timeline also offers the earlier deletes"];
   }
-  const missing = chosen < 0 ? 0 : items.slice(chosen + 1)
-    .filter(event => event.deletion && items[chosen].timeMillis - event.timeMillis < NEARBY_MILLIS)
-    .reduce((sum, event) => sum + event.missing, 0);
-  return missing === 0 ? [] : [`this leaves out ${counted(missing, "znode")} deleted shortly before; undelete those from the timeline afterwards`];
+  const missing = chosen < 0 ? 0 : items.slice(chosen + 1).reduce((sum, event) => sum + event.missing, 0);
+  return missing === 0 ? [] : [`this leaves out ${counted(missing, "znode")} deleted earlier, which the timeline also offers`];
 }
 
 const hint = text => createElement("li", text, { class: "hint" });

@@ -35,20 +35,8 @@ final class Bursts {
 
     private record Key(int writer, long zxid) {}
 
-    /**
-     * @param writer unknown also for a series of commands that each have their own session
-     * @param batch the size of the largest transaction
-     * @param bulk whether any transaction is too large for a routine
-     */
-    record Event(Span span, int writer, int batch, boolean bulk) {
-        static Event of(int writer, List<Span> spans) {
-            return new Event(
-                    spans.stream().reduce(Span::plus).orElseThrow(),
-                    writer,
-                    spans.stream().mapToInt(Span::size).max().orElseThrow(),
-                    spans.stream().anyMatch(Span::isBulk));
-        }
-    }
+    /** @param writer unknown also for a series of commands that each have their own session */
+    record Event(Span span, int writer) {}
 
     /** The newest transaction that did not fit; null if all did. */
     @Nullable Moment dropped;
@@ -193,7 +181,8 @@ final class Bursts {
     private static void split(int writer, List<Span> burst, List<Event> events) {
         for (int end = burst.size(); end > 0; ) {
             int from = Routines.startOfLastEvent(burst.subList(0, end));
-            events.add(Event.of(writer, burst.subList(from, end)));
+            events.add(new Event(
+                    burst.subList(from, end).stream().reduce(Span::plus).orElseThrow(), writer));
             end = from;
         }
     }
@@ -203,7 +192,7 @@ final class Bursts {
         for (Event event : newestFirst) {
             Span later = events.isEmpty() ? null : events.get(events.size() - 1).span;
             if (later != null && later.reaped && !event.span.root && event.span.first.zxid() < later.first.zxid()) {
-                events.set(events.size() - 1, new Event(event.span.plus(later), event.writer, event.batch, event.bulk));
+                events.set(events.size() - 1, new Event(event.span.plus(later), event.writer));
             } else {
                 events.add(event);
             }

@@ -326,7 +326,7 @@ public final class TimelineScan implements UndoScan {
                             span.root(),
                             loss != null && first.timeMillis() - loss.getValue() <= Bursts.PAUSE_MILLIS
                                     || adjoins(span, fronts),
-                            deletion ? Beginnings.earliest(event, all, top) : null);
+                            deletion ? Beginnings.earliest(event, all) : null);
                 });
     }
 

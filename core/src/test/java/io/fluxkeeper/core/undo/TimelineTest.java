@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
@@ -11,6 +12,9 @@ import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.UndoLimits;
+import io.fluxkeeper.core.revert.RevertOptions;
+import io.fluxkeeper.core.revert.RevertPlanner;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -72,7 +76,8 @@ class TimelineTest {
         peer.delete("/app");
 
         assertThat(counts()).containsExactly(451, 20);
-        assertThat(deletions(Identity.SUPER).get(0).earliest() != null).isEqualTo(batch < 100);
+        assertThat(deletions(Identity.SUPER).get(0).earliest())
+                .isEqualTo(deletions(Identity.SUPER).get(1).first());
         assertThat(deletions(Identity.SUPER)).noneMatch(PastEvent::truncated);
     }
 
@@ -140,7 +145,25 @@ class TimelineTest {
         }
 
         assertThat(counts()).containsExactly(9_000, 10_000);
-        assertThat(deletions(Identity.SUPER)).noneMatch(event -> event.truncated() || event.earliest() != null);
+        assertThat(deletions(Identity.SUPER)).noneMatch(PastEvent::truncated);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, false, true", "11, false, false", "11, true, true"})
+    void onlyAnotherSessionAndALongPauseRuleOutAFirstAttempt(int minutes, boolean sameSession, boolean inDoubt) {
+        fill("/app/jobs/", 30, "");
+        SessionId first = peer.store.open();
+        IntStream.range(0, 20)
+                .forEach(i -> peer.store.write(first, i + 1, i, StateHarness.delete("/app/jobs/" + i, -1)));
+        peer.store.timeMillis += minutes * UndoHarness.MINUTE;
+        peer.store.write(
+                sameSession ? first : peer.store.open(),
+                sameSession ? 21 : 1,
+                0,
+                new Operation.DeleteSubtree(APP, true));
+
+        assertThat(counts()).containsExactly(12, 20);
+        assertThat(deletions(Identity.SUPER).get(0).earliest() != null).isEqualTo(inDoubt);
     }
 
     @Test
@@ -284,6 +307,31 @@ class TimelineTest {
 
         assertThat(((ServerReply.Past) partial(thinned, null)).restorePointMillis())
                 .isEqualTo(101 * UndoHarness.MINUTE);
+    }
+
+    @Test
+    void aGapBelowADeletedParentIsReportedAsAGap() {
+        PointInTime before = peer.put("/other", "");
+        peer.put("/app/later", "");
+        peer.log()
+                .horizons
+                .raise(Labels.of("/app/later"), new Moment(peer.store.zxid.value(), peer.store.timeMillis), false);
+        peer.put("/app/later/child", "");
+        peer.delete("/app");
+        ServerReply page = peer.finish(peer.scan(
+                new ClientRequest.GetPast(
+                        APP.child("later"), before, null, true, null, 0, null, ReadStamp.NONE, true, null, false),
+                Identity.SUPER));
+        RevertPlanner planner = new RevertPlanner(
+                1 << 20,
+                1 << 20,
+                new RevertOptions(false, false, List.of()),
+                new UndoLimits(SemanticsVersion.RESTORE_POINTS, null, null, false),
+                null);
+
+        planner.add((ServerReply.Past) page, true);
+
+        assertThatThrownBy(() -> planner.plan(Long::toString)).hasMessageContaining("is not kept");
     }
 
     private ServerReply partial(PointInTime at, @Nullable String after) {

@@ -17,9 +17,6 @@ import reactor.core.publisher.Mono;
  * @param truncated whether the deletion may have begun earlier, in a part of the past that is not kept
  */
 public record Deletion(Zxid first, Zxid last, boolean truncated) {
-    /** Deletions that are this close may have the same cause. */
-    private static final long RECENT_MILLIS = 600_000;
-
     public Deletion {
         if (first.equals(Zxid.ZERO) || first.isAfter(last)) {
             throw new IllegalArgumentException(
@@ -56,27 +53,19 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
     public static Optional<PastEvent> obvious(List<PastEvent> timeline) {
         List<PastEvent> deletions =
                 timeline.stream().filter(PastEvent::deletion).toList();
-        List<PastEvent> later =
-                deletions.stream().takeWhile(event -> !event.root()).toList();
-        Optional<PastEvent> root = deletions.stream().skip(later.size()).findFirst();
-        if (later.isEmpty() || root.isPresent() && root.get().missing() > 0) {
-            return root.filter(
-                    event -> event.earliest() == null && later.stream().noneMatch(other -> rivalsRoot(other, event)));
-        }
-        return Optional.of(later.get(0))
-                .filter(latest -> latest.earliest() == null
-                        && later.stream().skip(1).noneMatch(other -> rivalsLatest(other, latest)));
+        Optional<PastEvent> root = deletions.stream().filter(PastEvent::root).findFirst();
+        return root.filter(event -> event.missing() > 0)
+                .or(() -> deletions.stream().findFirst())
+                .filter(chosen ->
+                        chosen.earliest() == null && deletions.stream().noneMatch(other -> rivals(other, chosen)));
     }
 
-    private static boolean rivalsRoot(PastEvent later, PastEvent root) {
-        return later.missing() >= root.missing()
-                || later.missing() > 0 && later.timeMillis() - root.endMillis() > RECENT_MILLIS;
-    }
-
-    /** The latest deletion may be a routine that has outlasted the accident. */
-    private static boolean rivalsLatest(PastEvent earlier, PastEvent latest) {
-        return earlier.missing() > latest.count()
-                || earlier.missing() > 0 && latest.timeMillis() - earlier.endMillis() <= RECENT_MILLIS;
+    /** A rival is later or nearby. Below the root it may also be larger, since the latest deletion may be a routine. */
+    private static boolean rivals(PastEvent other, PastEvent chosen) {
+        return !other.equals(chosen)
+                && other.missing() > 0
+                && (chosen.timeMillis() - other.endMillis() <= PastEvent.NEARBY_MILLIS
+                        || !chosen.root() && other.missing() > chosen.count());
     }
 
     /** Returns the point just before the latest deletion of a subtree's root. Fails if that point is not kept, or in doubt. */

@@ -27,9 +27,15 @@ class DeletionTest {
     void laterJobsAreNotTakenForTheDeletionOfTheRoot() {
         PastEvent root = deletion(1, 1, 6, 5, true);
 
-        assertThat(Deletion.obvious(List.of(deletion(20, 20, 2, 2, false), root)))
+        assertThat(Deletion.obvious(List.of(deletion(20, 20, 2, 0, false), root)))
                 .contains(root);
-        assertThat(Deletion.obvious(List.of(deletion(20, 20, 20, 20, false), root)))
+        assertThat(Deletion.obvious(List.of(deletion(20, 20, 2, 2, false), root)))
+                .isEmpty();
+    }
+
+    @Test
+    void aRootThatWasDeletedTwiceIsNotRestoredFromTheSecondTimeAlone() {
+        assertThat(Deletion.obvious(List.of(deletion(20, 20, 2, 2, true), deletion(1, 1, 6, 4, true))))
                 .isEmpty();
     }
 

@@ -29,12 +29,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Undo from the command line while programs keep running, and with limits in the way. */
 @Tag("slow")
 class UndoBesideProgramsTest {
     private static final Duration SOON = SinglePeerEnsemble.SOON;
+
+    private static final List<Acl> NO_ADMIN = List.of(new Acl(Acl.ALL & ~Acl.ADMIN, Identity.ANYONE));
 
     @TempDir
     private static Path data;
@@ -92,6 +96,18 @@ class UndoBesideProgramsTest {
         return run.out() + run.err();
     }
 
+    private static String firstChoice(String timeline) {
+        return timeline.substring(timeline.indexOf("--undelete --deletion"))
+                .lines()
+                .findFirst()
+                .orElseThrow()
+                .strip();
+    }
+
+    private static String earliestStart(String choices) {
+        return choices.substring(choices.lastIndexOf("--deletion")).strip();
+    }
+
     @Test
     void aDeleteThatExceedsTheOperatorsLimitIsAnnouncedAndNeverRevertedInPartSilently() throws IOException {
         fill("/large", 120, "x".repeat(20_000));
@@ -115,33 +131,36 @@ class UndoBesideProgramsTest {
     @Test
     void finishedJobsAndOlderValuesStayAway() {
         put("/draining/config", "old");
-        fill("/draining/jobs", 30, "job");
-        deleteOneByOne("/draining/jobs", 20);
+        fill("/draining/jobs", 20, "job");
+        // A change of pace among more transactions could split them into several events.
+        deleteOneByOne("/draining/jobs", 10);
         put("/draining/config", "new");
         run(0, "delete -r /draining");
 
-        String output = run(0, "revert /draining --undelete --yes");
+        String undelete = "revert /draining --yes " + firstChoice(run(1, "revert /draining --undelete --yes"));
+        run(0, undelete);
 
         assertThat(get("/draining/config")).isEqualTo("new");
         assertThat(peer.children("/draining/jobs")).hasSize(10);
-        assertThat(output).contains("leaves out an earlier deletion");
+
         assertThat(run(0, "history --timeline /draining"))
-                .contains("20 znodes deleted", "13 znodes deleted, 0 still missing", "1 change");
-        assertThat(run(0, "revert /draining --undelete --yes")).contains("Nothing to revert");
+                .contains("10 znodes deleted", "13 znodes deleted, 0 still missing", "1 change");
+        assertThat(run(0, undelete)).contains("Nothing to revert");
     }
 
-    @Test
-    void aFastDrainByAnotherClientIsNoPartOfTheAccident() {
-        fill("/fast/jobs", 30, "job");
-        FluxkeeperClient other = peer.client();
-        deleteOneByOne("/fast/jobs", 20);
-        IntStream.range(20, 30)
-                .forEach(i -> other.raw().delete("/fast/jobs/" + i).block(SOON));
-        other.raw().delete("/fast/jobs").then(other.raw().delete("/fast")).block(SOON);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theUserTellsADrainFromAFirstAttempt(boolean drain) {
+        String top = "/drain-" + drain;
+        fill(top + "/jobs", 30, "job");
+        deleteOneByOne(top + "/jobs", 20);
+        run(0, "delete -r " + top);
 
-        run(0, "revert /fast --undelete --yes");
+        String choices = run(1, "revert " + top + " --undelete --yes");
+        run(1, "get " + top);
+        run(0, "revert " + top + " --yes " + (drain ? firstChoice(choices) : "--undelete " + earliestStart(choices)));
 
-        assertThat(peer.children("/fast/jobs")).hasSize(10);
+        assertThat(peer.children(top + "/jobs")).hasSize(drain ? 10 : 30);
     }
 
     @Test
@@ -158,10 +177,7 @@ class UndoBesideProgramsTest {
         assertThatThrownBy(() ->
                         client.raw().beforeDeletion("/paused", Instant.EPOCH).block(SOON))
                 .hasMessageContaining("may have begun");
-        run(
-                0,
-                "revert /paused --undelete --yes "
-                        + choice.substring(choice.lastIndexOf("--deletion")).strip());
+        run(0, "revert /paused --undelete --yes " + earliestStart(choice));
 
         assertThat(peer.children("/paused")).hasSize(10);
     }
@@ -266,6 +282,59 @@ class UndoBesideProgramsTest {
         run(0, "revert /produced --undelete --yes");
 
         assertThat(peer.children("/produced")).hasSize(11);
+    }
+
+    /** Fills and deletes a directory whose ACL gives nobody ADMIN, and returns the point in between. */
+    private static Zxid loseJobsWithoutAdmin(String parent) {
+        client.raw().create(parent, null, CreateMode.PERSISTENT, NO_ADMIN).block(SOON);
+        produce(parent, 10, 8_000);
+        Zxid good = client.lastSeen();
+        run(0, "delete -r " + parent);
+        return good;
+    }
+
+    @Test
+    void sequentialNamesAreReservedWithoutAdmin() {
+        client.asOf(loseJobsWithoutAdmin("/plain"))
+                .previewRevert("/plain")
+                .flatMapMany(Revert::applyWithProgress)
+                .blockFirst(SOON);
+        assertThat(client.raw().acl("/plain").block(SOON).acl()).isEqualTo(NO_ADMIN);
+
+        produce("/plain", 1, 8_000);
+        run(0, "revert /plain --undelete --yes");
+
+        assertThat(peer.children("/plain")).hasSize(11);
+    }
+
+    @Test
+    void namesThatCannotBeReservedMakeTheRevertPartial() {
+        loseJobsWithoutAdmin("/taken");
+        client.raw().create("/taken", null, CreateMode.PERSISTENT, NO_ADMIN).block(SOON);
+        produce("/taken", 1, 8_000);
+
+        assertThat(run(1, "revert /taken --undelete --yes")).contains("Partly reverted", "ADMIN");
+        assertThat(peer.children("/taken")).hasSize(10);
+    }
+
+    @Test
+    void aPartialRevertWithoutAdminGoesOnIfItsDirectoryIsCreatedMeanwhile() {
+        Revert partial = client.asOf(loseJobsWithoutAdmin("/meanwhile"))
+                .previewRevert("/meanwhile", new RevertOptions(false, true, List.of()))
+                .block(SOON);
+        client.raw().create("/meanwhile", null, CreateMode.PERSISTENT, NO_ADMIN).block(SOON);
+
+        assertThatThrownBy(() -> partial.apply().block(SOON)).hasMessageContaining("/meanwhile has changed");
+        assertThat(peer.children("/meanwhile")).hasSize(10);
+    }
+
+    @Test
+    void thePreviewWarnsBeforeItOverwritesANewJobWithAnOldName() {
+        Zxid good = loseJobsWithoutAdmin("/reused");
+        produce("/reused", 1, 1);
+
+        assertThat(run(0, "revert /reused --dry-run --to " + good.value()))
+                .contains("drops queued elements", "1 in /reused");
     }
 
     @Test

@@ -26,6 +26,9 @@ public record PastEvent(
         boolean root,
         boolean truncated,
         @Nullable Zxid earliest) {
+    /** Deletions that are at most this far apart may be parts of one accident. */
+    public static final long NEARBY_MILLIS = 600_000;
+
     /** The point just before the event. */
     public PointInTime before() {
         return PointInTime.of(new Zxid(first.value() - 1));

@@ -48,9 +48,6 @@ final class RevertCommand extends ServiceCommand {
     private static final String REOPEN = "--reopen";
     private static final String LEAVE_OUT = "to restore the rest, add --except PATH for each, or --partial";
 
-    /** Deletions that are this close may be parts of one accident. */
-    private static final long NEARBY_MILLIS = 600_000;
-
     /** The mutually exclusive answers to the preview. */
     private static final class Answer {
         @Option(
@@ -220,6 +217,7 @@ final class RevertCommand extends ServiceCommand {
             console.printError(
                     "nothing was reverted, because more than one deletion in " + path + " may be meant; pick one:");
             Timeline.lines(all).forEach(console::printError);
+            console.printError("a range also brings back what other clients deleted in " + path + " during it");
             all.stream()
                     .filter(event -> event.earliest() != null)
                     .findFirst()
@@ -230,27 +228,6 @@ final class RevertCommand extends ServiceCommand {
         }
         deletion = Deletion.of(chosen);
         console.printError("undeleting " + Timeline.time(chosen) + ", " + Timeline.describe(chosen));
-        all.stream()
-                .filter(other -> chosen.first().isAfter(other.first())
-                        && other.missing() > 0
-                        && chosen.timeMillis() - other.endMillis() < NEARBY_MILLIS)
-                .findFirst()
-                .ifPresent(other -> console.printError("WARNING: this leaves out an earlier deletion ("
-                        + Timeline.time(other) + ", " + Timeline.describe(other) + "); to include it, add --deletion "
-                        + new Deletion(other.first(), chosen.last(), false)));
-        all.stream()
-                .filter(other -> other.first().isAfter(chosen.last()) && other.missing() > 0)
-                .findFirst()
-                .ifPresent(other -> console.printError("WARNING: this leaves out a later deletion ("
-                        + Timeline.time(other) + ", " + Timeline.describe(other)
-                        + "); to undelete that one, add --deletion " + Deletion.of(other)));
-        if (all.stream()
-                .anyMatch(other -> other.missing() > 0
-                        && other.last().isAfter(chosen.first())
-                        && chosen.last().isAfter(other.last()))) {
-            console.printError(
-                    "WARNING: this also brings back what other clients deleted in " + path + " during that deletion");
-        }
         return true;
     }
 
