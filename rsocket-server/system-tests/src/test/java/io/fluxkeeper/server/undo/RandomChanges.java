@@ -22,7 +22,6 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -45,7 +44,7 @@ import reactor.util.function.Tuples;
 /** Makes random changes and reverts at a service and in the model, and compares their pasts. */
 final class RandomChanges {
     static final ZnodePath TOP = ZnodePath.of("/t");
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
+
     private static final String NOT_KEPT = "not kept";
     private static final Duration TTL = Duration.ofDays(1);
     private static final Acl ANNA = new Acl(Acl.ALL, new Identity("digest", "anna:" + digestOf("anna:secret")));
@@ -65,11 +64,18 @@ final class RandomChanges {
 
     final PastModel model = new PastModel();
     private final SplittableRandom random;
+    private final Waiter waiter;
 
     /** How often each outcome occurred, to show that the test reached it. */
     final Map<String, Integer> outcomes = new ConcurrentHashMap<>();
 
-    RandomChanges(long seed) {
+    /** Waits for a result, in real or in virtual time. */
+    interface Waiter {
+        <T> T await(Mono<T> result);
+    }
+
+    RandomChanges(long seed, Waiter waiter) {
+        this.waiter = waiter;
         random = new SplittableRandom(seed);
     }
 
@@ -109,7 +115,8 @@ final class RandomChanges {
             create(anna);
         } else if (luck < 68) {
             String value = value();
-            Stat stat = anna.raw().set(path.value(), bytes(value)).block(SOON).stat();
+            Stat stat =
+                    anna.raw().set(path.value(), bytes(value)).as(waiter::await).stat();
             model.tree.put(path, node.with(value, node.acl(), node.creates()));
             model.commit(stat.mzxid(), stat.mtime());
         } else if (luck < 76 && !node.isEphemeral()) {
@@ -117,14 +124,18 @@ final class RandomChanges {
         } else if (luck < 84) {
             model.tree.keySet().removeIf(path::contains);
             model.commit(
-                    anna.raw().deleteSubtree(path.value(), true).block(SOON).zxid(), null);
+                    anna.raw()
+                            .deleteSubtree(path.value(), true)
+                            .as(waiter::await)
+                            .zxid(),
+                    null);
         } else if (luck < 88) {
             String value = value();
             Zxid zxid = anna.raw()
                     .multi(List.of(
                             new Operation.DeleteSubtree(path, true),
                             new Operation.Create(path.value(), bytes(value), CreateMode.PERSISTENT, null)))
-                    .block(SOON)
+                    .as(waiter::await)
                     .zxid();
             model.tree.keySet().removeIf(path::contains);
             model.create(path, value, null, "persistent", zxid);
@@ -141,7 +152,7 @@ final class RandomChanges {
         PastModel.Node node = model.tree.get(path);
         model.tree.put(path, node.with(node.data(), acl, node.creates()));
 
-        model.commit(anna.raw().setAcl(path.value(), acl).block(SOON).zxid(), null);
+        model.commit(anna.raw().setAcl(path.value(), acl).as(waiter::await).zxid(), null);
     }
 
     /** Compares a stranger's view while the top is closed, and after it is open again. Not every seed closes a znode by chance. */
@@ -151,7 +162,7 @@ final class RandomChanges {
         }
         for (List<Acl> acl : Arrays.asList(List.of(ANNA), null)) {
             setAcl(anna, TOP, acl);
-            stranger.raw().sync().block(SOON);
+            stranger.raw().sync().as(waiter::await);
             compare(stranger, true, List.of(TOP));
         }
     }
@@ -181,7 +192,7 @@ final class RandomChanges {
         String value = value();
         Stat stat = anna.raw()
                 .create(path.value(), bytes(value), mode, acl, kind.equals("ttl") ? TTL : null)
-                .block(SOON)
+                .as(waiter::await)
                 .stat();
         model.create(path, value, acl, kind, stat.czxid());
         model.commit(stat.czxid(), stat.ctime());
@@ -194,18 +205,20 @@ final class RandomChanges {
         Map<ZnodePath, String> expected =
                 model.reverted(copy, top, reopen ? null : Comparator.comparing(ACLS::indexOf));
         PastModel.Node parent = model.tree.get(top.parent());
-        if (anna.pastReach(top.value()).block(SOON).zxid().isAfter(past.zxid())
+        if (anna.pastReach(top.value()).as(waiter::await).zxid().isAfter(past.zxid())
                 && !preview.map(any -> true)
                         .onErrorResume(RefusedException.class, refused -> Mono.just(!isIncomplete(refused)))
-                        .block(SOON)) {
+                        .as(waiter::await)) {
+            count("revert out of reach");
             return;
         } else if (!top.equals(TOP) && !expected.isEmpty() && (parent == null || parent.isEphemeral())) {
-            assertThatThrownBy(() -> preview.flatMap(Revert::apply).block(SOON)).isInstanceOf(RefusedException.class);
+            assertThatThrownBy(() -> preview.flatMap(Revert::apply).as(waiter::await))
+                    .isInstanceOf(RefusedException.class);
             return;
         }
-        Revert revert = preview.block(SOON);
+        Revert revert = preview.as(waiter::await);
         revert.steps().forEach(step -> count(step.action().name()));
-        Zxid before = revert.apply().block(SOON);
+        Zxid before = revert.apply().as(waiter::await);
 
         Map<ZnodePath, PastModel.Node> actual = current(anna, top);
         assertThat(textsOf(actual)).as("%s reverted to %s", top, past.zxid()).isEqualTo(expected);
@@ -217,13 +230,12 @@ final class RandomChanges {
                         .isGreaterThanOrEqualTo(model.lastVersionOf(path, then).creates());
             }
         });
-        assertThat(anna.asOf(past.zxid())
-                        .previewRevert(top.value(), reopen)
-                        .map(Revert::transactions)
-                        .onErrorReturn(RandomChanges::isIncomplete, 0)
-                        .block(SOON))
-                .as("a second revert")
-                .isZero();
+        int again = anna.asOf(past.zxid())
+                .previewRevert(top.value(), reopen)
+                .map(Revert::transactions)
+                .onErrorReturn(RandomChanges::isIncomplete, 0)
+                .as(waiter::await);
+        assertThat(again).as("a second revert").isZero();
         if (before != null) {
             PastModel.Node root = actual.get(top);
             if (root != null && root.czxid().isAfter(before)) { // raises the parent's counter
@@ -246,7 +258,7 @@ final class RandomChanges {
     }
 
     /** Reads with ordinary requests, except for what tells a container from a TTL znode. */
-    private static Map<ZnodePath, PastModel.Node> current(FluxkeeperClient anna, ZnodePath top) {
+    private Map<ZnodePath, PastModel.Node> current(FluxkeeperClient anna, ZnodePath top) {
         PastTree now = anna.asOf(anna.lastSeen());
         return Flux.fromIterable(PATHS)
                 .filter(top::contains)
@@ -267,7 +279,7 @@ final class RandomChanges {
                         })
                         .onErrorComplete(NoNodeException.class))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue)
-                .block(SOON);
+                .as(waiter::await);
     }
 
     private static @Nullable String textOf(WithData znode) {
@@ -285,11 +297,11 @@ final class RandomChanges {
         for (ZnodePath top : tops) {
             PastReach reach = reader.pastReach(top.value())
                     .onErrorComplete(RefusedException.class)
-                    .block(SOON);
+                    .as(waiter::await);
             List<Tuple2<Integer, Object>> reads = Flux.range(0, model.copies.size())
                     .flatMap(copy -> read(reader.asOf(pointOf(copy)), top).map(result -> Tuples.of(copy, result)), 32)
                     .collectList()
-                    .block(SOON);
+                    .as(waiter::await);
             for (Tuple2<Integer, Object> read : reads) {
                 PointInTime point = pointOf(read.getT1());
                 Object expected = expected(read.getT1(), top, stranger);

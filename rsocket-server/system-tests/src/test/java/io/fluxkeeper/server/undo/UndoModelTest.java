@@ -9,6 +9,7 @@ import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEvent;
@@ -23,6 +24,7 @@ import io.fluxkeeper.server.SinglePeerEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.tool.Tools;
+import io.fluxkeeper.testing.simulated.Simulation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -44,10 +46,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
- * The past and every revert equal a naive model's, after restarts, snapshot transfers and a restore. {@code -Dundo.seeds=100} runs more
- * seeds, and {@code -Dundo.seed=N} runs one.
+ * The past and every revert equal a naive model's. What a full log drops depends on the clock, so reverts meet one only in virtual time.
+ * {@code -Dundo.seeds=100} runs more seeds, and {@code -Dundo.seed=N} runs one.
  */
 @Tag("slow")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -58,6 +61,9 @@ class UndoModelTest {
 
     /** The least that is allowed, so that blocks are sealed and dropped. */
     private static final long UNDO_BYTES = 64 << 10;
+
+    /** Blocks are sealed under this limit, but no run fills it. */
+    private static final long AMPLE_BYTES = 1 << 20;
 
     @TempDir
     private Path directory;
@@ -72,7 +78,7 @@ class UndoModelTest {
     @ParameterizedTest(name = "-Dundo.seed={0}")
     @MethodSource("seeds")
     void everySubtreeAtEveryRetainedTimeEqualsTheModel(long seed) throws Exception {
-        RandomChanges changes = new RandomChanges(seed);
+        RandomChanges changes = new RandomChanges(seed, UndoModelTest::block);
         try {
             inEnsemble(changes, seed % 2 == 0 ? "multi-paxos" : "zab");
             afterRestore(changes);
@@ -80,69 +86,103 @@ class UndoModelTest {
             throw new AssertionError("-Dundo.seed=" + seed + " repeats this: " + failure.getMessage(), failure);
         }
         assertThat(changes.outcomes)
-                .containsKeys(
-                        "CREATE", "DELETE", "read by zxid", "read by time", "NO_AUTH", "NO_NODE", "PAST_INCOMPLETE");
+                .containsKeys("CREATE", "DELETE", "read by zxid", "read by time", "NO_AUTH", "NO_NODE")
+                .doesNotContainKeys("revert out of reach", "PAST_INCOMPLETE");
+    }
+
+    private static <T> T block(Mono<T> result) {
+        return result.block(SOON);
+    }
+
+    @ParameterizedTest(name = "-Dundo.seed={0}")
+    @MethodSource("seeds")
+    void whatAFullLogKeepsEqualsTheModel(long seed) {
+        Simulation.peers(3)
+                .consensus(seed % 2 == 0 ? Algorithm.MULTI_PAXOS : Algorithm.ZAB)
+                .seed(seed)
+                .run(ensemble -> {
+                    RandomChanges changes = new RandomChanges(seed, ensemble::await);
+                    FluxkeeperClient anna = ensemble.await(FluxkeeperClient.builder()
+                            .addresses(ensemble.addresses())
+                            .sessionTimeout(SOON)
+                            .authenticate("digest", "anna:secret")
+                            .connect());
+                    ensemble.await(anna.admin()
+                            .changeSettings(Map.of("undoBytesMax", UNDO_BYTES, "containerCheckMillis", 86_400_000L)));
+                    for (int round = 0; round <= ROUNDS; round++) {
+                        ensemble.killLeader();
+                        for (int step = 0; step < STEPS; step++) {
+                            // The pauses spread the versions over the tiers.
+                            ensemble.runFor(
+                                    Duration.ofMillis(1L << ensemble.random().nextInt(12)));
+                            changes.step(anna);
+                        }
+                        ensemble.restartKilled();
+                        changes.compare(anna, false, List.of(RandomChanges.TOP));
+                    }
+                    changes.compare(anna, false, RandomChanges.PATHS.subList(0, 13));
+                    FluxkeeperClient stranger = ensemble.client();
+                    changes.compare(stranger, true, RandomChanges.PATHS.subList(0, 4));
+                    changes.compareAroundClosing(anna, stranger);
+                    assertThat(changes.outcomes).containsKeys("CREATE", "DELETE", "NO_AUTH", "PAST_INCOMPLETE");
+                });
     }
 
     /** {@code RetentionTest} checks the restore points, and the default room. */
     @Test
     void anAccidentOfAnySizeIsUndoneExactlyInAFullLogBesideBusyNeighbours() {
-        try (SinglePeerEnsemble peer = new SinglePeerEnsemble()) {
-            FluxkeeperClient client = peer.lastingClient();
-            client.admin().changeSettings(Map.of("undoBytesMax", 16L << 20)).block(SOON);
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.client();
+            ensemble.await(client.admin().changeSettings(Map.of("undoBytesMax", 16L << 20)));
             Zxid start = client.lastSeen();
-            churn(client, 320);
-            assertThat(client.pastReach("/busy").block(SOON).zxid())
+            ensemble.await(churn(client, 320));
+            assertThat(ensemble.await(client.pastReach("/busy")).zxid())
                     .as("the log is full")
                     .isGreaterThan(start);
             for (int size : List.of(1, 40, 1_500)) {
                 String top = "/app-" + size;
-                Zxid good = push(client, top, size, "good");
-                List<String> expected = contents(client, top);
-                push(client, top, size, "bad");
-                churn(client, 20);
-                client.asOf(good).previewRevert(top).flatMap(Revert::apply).block(SOON);
-                assertThat(contents(client, top)).isEqualTo(expected);
+                Zxid good = ensemble.await(push(client, top, size, "good"));
+                List<String> expected = ensemble.await(contents(client, top));
+                ensemble.await(push(client, top, size, "bad").then(churn(client, 20)));
+                ensemble.await(client.asOf(good).previewRevert(top).flatMap(Revert::apply));
+                assertThat(ensemble.await(contents(client, top))).isEqualTo(expected);
 
-                client.raw().deleteSubtree(top).blockLast(SOON);
-                churn(client, 20);
-                PastEvent deletion = client.timeline(top).block(SOON).get(0);
-                client.previewUndelete(
+                ensemble.await(client.raw().deleteSubtree(top).then(churn(client, 20)));
+                PastEvent deletion = ensemble.await(client.timeline(top)).get(0);
+                ensemble.await(client.previewUndelete(
                                 top, deletion.first(), deletion.last(), new RevertOptions(false, false, List.of()))
-                        .flatMap(Revert::apply)
-                        .block(SOON);
-                assertThat(contents(client, top)).isEqualTo(expected);
+                        .flatMap(Revert::apply));
+                assertThat(ensemble.await(contents(client, top))).isEqualTo(expected);
             }
-        }
+        });
     }
 
-    private static void churn(FluxkeeperClient client, int jobs) {
-        Flux.range(0, jobs)
+    private static Mono<Void> churn(FluxkeeperClient client, int jobs) {
+        return Flux.range(0, jobs)
                 .map(i -> "/busy/" + i % 20 + "/job-" + i)
                 .flatMap(
                         path -> client.raw()
                                 .createWithParents(path, new byte[60_000])
                                 .then(client.raw().delete(path)),
                         8)
-                .blockLast(SOON);
+                .then();
     }
 
-    private static Zxid push(FluxkeeperClient client, String top, int size, String text) {
+    private static Mono<Zxid> push(FluxkeeperClient client, String top, int size, String text) {
         return Flux.range(0, size)
                 .<Operation>map(i ->
                         new RecipeOperation.Put(ZnodePath.of(top + "/" + i), ZnodeData.text((text + i).repeat(200))))
                 .buffer(250)
                 .concatMap(client.raw()::multi)
-                .blockLast(SOON)
-                .zxid();
+                .last()
+                .map(done -> done.zxid());
     }
 
-    private static List<String> contents(FluxkeeperClient client, String top) {
+    private static Mono<List<String>> contents(FluxkeeperClient client, String top) {
         return client.raw()
                 .list(ChildrenSpec.of(top), true)
                 .map(child -> child.name() + " " + child.text())
-                .collectList()
-                .block(SOON);
+                .collectList();
     }
 
     private FluxkeeperClient connect(String addresses, boolean anna) {
@@ -175,7 +215,7 @@ class UndoModelTest {
                     .ignoreExceptions()
                     .until(() -> anna.pastReach("/").block(SOON) != null);
             anna.admin()
-                    .changeSettings(Map.of("undoBytesMax", UNDO_BYTES, "containerCheckMillis", 86_400_000L))
+                    .changeSettings(Map.of("undoBytesMax", AMPLE_BYTES, "containerCheckMillis", 86_400_000L))
                     .block(SOON);
             for (int round = 0; round < ROUNDS; round++) {
                 PeerId absent = ensemble.peers().get(round % 3);
