@@ -26,8 +26,9 @@ class UndoCostTest {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long[] nanos = new long[TRANSACTIONS];
         Arrays.fill(nanos, Long.MAX_VALUE);
+        UndoHarness peer = null;
         for (int run = 0; run < 3; run++) {
-            UndoHarness peer = new UndoHarness(version, 128 << 20);
+            peer = new UndoHarness(version, 128 << 20);
             for (int i = 0; i < TRANSACTIONS; i++) {
                 ZnodePath path = ZnodePath.of("/app" + i % parents + "/n" + i % ZNODES);
                 Operation write = deletes && i / ZNODES % 2 == 1
@@ -41,12 +42,12 @@ class UndoCostTest {
                     peer.store.tellStore();
                 }
             }
-            assertThat(peer.reach("/", Identity.SUPER).limitedBy())
-                    .as("the log is full")
-                    .isNotNull();
         }
         double slowest = Arrays.stream(nanos).max().orElseThrow() / 1e6;
         System.out.printf("version %d, %d parents: %.1f ms%n", version, parents, slowest);
         assertThat(slowest).isLessThan(MILLIS_MAX);
+        assertThat(peer.reach("/", Identity.SUPER).limitedBy())
+                .as("the log is full")
+                .isNotNull();
     }
 }

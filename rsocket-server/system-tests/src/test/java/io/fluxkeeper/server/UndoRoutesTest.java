@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
@@ -155,8 +156,9 @@ class UndoRoutesTest {
     @Test
     void aDeleteThatPausedIsNotOfferedFromItsTail() throws IOException {
         fill("/paused", 10);
-        Flux.range(0, 4)
-                .concatWith(Flux.range(4, 6).delaySubscription(Duration.ofMillis(5_200)))
+        client.raw().delete("/paused/0").block(SOON);
+        Flux.range(1, 9)
+                .delaySubscription(Duration.ofMillis(5_200))
                 .concatMap(i -> client.raw().delete("/paused/" + i), 0)
                 .blockLast(SOON.plusSeconds(6));
         client.raw().delete("/paused").block(SOON);
@@ -220,6 +222,21 @@ class UndoRoutesTest {
                             .asText())
                     .contains("is in the future");
         }
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(180)
+    void theConsoleUndoesItsDeleteOfTwoHundredMegabytes() throws IOException {
+        Zxid good = Zxid.ZERO;
+        for (int i = 0; i < 200; i++) {
+            good = put("/huge/" + i, "x".repeat(1_000_000));
+        }
+        deleteAll("/huge");
+
+        revert(200, "/huge", good);
+
+        assertThat(childCount("/huge")).isEqualTo(200);
     }
 
     @Test
