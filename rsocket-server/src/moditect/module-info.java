@@ -46,6 +46,7 @@ open module io.fluxkeeper.server {
     exports io.fluxkeeper.server.process;
     exports io.fluxkeeper.server.repair;
     exports io.fluxkeeper.server.runtime;
+    exports io.fluxkeeper.server.takeover;
     exports io.fluxkeeper.server.tls;
     exports io.fluxkeeper.server.tool;
     exports io.fluxkeeper.server.warmup;

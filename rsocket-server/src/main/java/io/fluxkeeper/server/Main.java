@@ -16,6 +16,7 @@ import io.fluxkeeper.server.process.ProcessLogging;
 import io.fluxkeeper.server.process.SystemdNotifier;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
+import io.fluxkeeper.server.takeover.TakeOver;
 import io.fluxkeeper.server.tool.Tools;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import reactor.core.scheduler.Schedulers;
 
 /** The server's entry point: reads the flags and the configuration file, and runs a peer until it stops. */
 public final class Main {
@@ -68,6 +70,8 @@ public final class Main {
      * has not stopped.
      */
     private static final Duration CLOSING_TIME = Duration.ofSeconds(5);
+
+    private static final Duration WARM_UP_TIME_MAX = Duration.ofSeconds(30);
 
     private final PrintStream out;
     private final PrintStream err;
@@ -146,7 +150,9 @@ public final class Main {
     private int runPeer(String... args) {
         process.surviveReloadSignals();
         Flags flags = new Flags();
-        CommandLine commandLine = new CommandLine(flags).setCaseInsensitiveEnumValuesAllowed(true);
+        TakeOver takeOver = new TakeOver();
+        CommandLine commandLine =
+                new CommandLine(flags).addMixin("takeOver", takeOver).setCaseInsensitiveEnumValuesAllowed(true);
         // Add --help here and not in Flags: the restore command also uses Flags, and already has a help option.
         commandLine
                 .getCommandSpec()
@@ -174,7 +180,11 @@ public final class Main {
             if (overridden != null) {
                 DataOverride.check(config, overridden);
             }
-            return run(config, flags.hasNoFlags());
+            String offline = process.awaitNetwork(config);
+            if (offline != null && SystemdNotifier.isExpected()) {
+                return printError(offline, TRY_AGAIN);
+            }
+            return run(takeOver.await(config, text, () -> warmUpForTakeOver(config)), takeOver, flags.hasNoFlags());
         } catch (ParameterException invalid) {
             return printError(oneLine(invalid) + " (--help lists all flags)", WRONG_CONFIGURATION);
         } catch (ConfigException invalid) {
@@ -184,16 +194,28 @@ public final class Main {
         }
     }
 
-    private int run(ServerConfig config, boolean bare) {
-        String offline = process.awaitNetwork(config);
-        if (offline != null && SystemdNotifier.isExpected()) {
-            return printError(offline, TRY_AGAIN);
+    /** Loads the code of a start and an election, so that ZooKeeper's clients need not wait for that. */
+    private void warmUpForTakeOver(ServerConfig config) {
+        if (Boolean.getBoolean("fluxkeeper.skipWarmup")) {
+            return;
         }
+        LoggerFactory.getLogger(Main.class).info("Warming up for the take-over with an empty, temporary peer");
+        FluxkeeperServer.builder()
+                .set(ConfigKey.ZOOKEEPER_PORT, "0")
+                .start()
+                .flatMap(peer ->
+                        peer.ready().timeout(WARM_UP_TIME_MAX).onErrorComplete().then(peer.stop()))
+                .onErrorComplete() // a failed warm-up only lengthens the pause
+                .block();
+        warmup.accept(config);
+    }
+
+    private int run(ServerConfig config, TakeOver takeOver, boolean bare) {
         FluxkeeperServer server;
         try {
             server = FluxkeeperServer.builder()
                     .config(config)
-                    .parts(parts)
+                    .parts(takeOver.isInProgress() ? PeerAssembly::onFreshPorts : parts)
                     .onHeapExhausted(process::onHeapExhausted)
                     .waitingForSpace()
                     .start()
@@ -213,7 +235,13 @@ public final class Main {
         out.println(readyLine(server, bare));
         out.flush();
         SystemdNotifier.start(server::status);
-        warmup.accept(config);
+        if (takeOver.isInProgress()) {
+            server.ready()
+                    .publishOn(Schedulers.boundedElastic())
+                    .subscribe(null, reportedByAwaitEnd -> {}, takeOver::complete);
+        } else {
+            warmup.accept(config);
+        }
         int exitCode = awaitEnd(server);
         code.complete(exitCode);
         return exitCode;

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A session id, never reused: the packed zxid of the log entry that opened the session.
+ * A session id, never reused: the packed zxid of the log entry that opened the session. A session that was
+ * taken over from ZooKeeper keeps its id.
  *
  * @param value never negative; 0 means "no session"
  */

@@ -106,12 +106,36 @@ public final class Restoration {
      * @throws DamagedBackupException if the backup cannot be used
      */
     public StateMeta run(Source backup) throws IOException {
+        requireEmpty();
+        StateMachine state = load(backup);
+        Source filtered = consumer -> {
+            MemberListFilter rows = new MemberListFilter(state, consumer);
+            return rows.filteredMeta(backup.read(rows));
+        };
+        return write(filtered, state.semanticsVersion(), state.lastTimeMillis(), state.sessions());
+    }
+
+    /**
+     * Writes the final state of a service that has stopped for good. No write is lost, so its sessions stay alive.
+     *
+     * @param state a state of the newest semantics version, without a member list; it is read once, and not verified
+     * @param timeMillis the time of the state's last transaction
+     */
+    public void adopt(Source state, long timeMillis) throws IOException {
+        requireEmpty();
+        write(state, SemanticsVersion.known(), timeMillis, List.of());
+    }
+
+    private void requireEmpty() throws IOException {
         if (!files.list().stream().allMatch(LOST_AND_FOUND::equals)) {
             throw new DataDirectoryException("The data directory " + files.location()
                     + " is not empty: restore into a new or empty directory. A restore never overwrites"
                     + " existing data.");
         }
-        StateMachine state = load(backup);
+    }
+
+    /** Opens the directory as a starting peer does. */
+    public PeerRecovery.Recovered open() throws IOException {
         PeerRecovery.Options standalone = new PeerRecovery.Options(
                 options.self,
                 options.consensus,
@@ -121,17 +145,22 @@ public final class Restoration {
                 JournalSettings.DEFAULT,
                 SemanticsVersion.known(),
                 options.startBits);
-        try (PeerRecovery.Recovered peer = PeerRecovery.start(files, stores, standalone)) {
+        return PeerRecovery.start(files, stores, standalone);
+    }
+
+    private StateMeta write(Source rows, int version, long timeMillis, Iterable<StateMachine.SessionView> expired)
+            throws IOException {
+        try (PeerRecovery.Recovered peer = open()) {
             StateReceiver receiver = peer.stores().receive();
-            MemberListFilter rows = new MemberListFilter(state, receiver::accept);
             StateMeta meta;
             try {
-                meta = rows.filteredMeta(backup.read(rows));
+                meta = rows.read(receiver::accept);
             } catch (IOException failed) {
                 receiver.abort();
                 throw failed;
             }
-            writeInitialJournal(peer, receiver, meta, state);
+            long epoch = EpochLeap.after(meta.applied().epoch(), options.nowMillis - timeMillis);
+            writeInitialJournal(peer, receiver, meta, version, epoch, firstTransactions(timeMillis, expired));
             return meta;
         }
     }
@@ -158,10 +187,13 @@ public final class Restoration {
 
     /** Writes the journal of a peer that has the restored state and belongs to no ensemble yet. */
     private void writeInitialJournal(
-            PeerRecovery.Recovered peer, StateReceiver receiver, StateMeta backup, StateMachine state)
+            PeerRecovery.Recovered peer,
+            StateReceiver receiver,
+            StateMeta backup,
+            int version,
+            long epoch,
+            List<byte[]> first)
             throws IOException {
-        long epoch = EpochLeap.after(backup.applied().epoch(), options.nowMillis - state.lastTimeMillis());
-        List<byte[]> first = firstTransactions(state);
         boolean zab = options.consensus == Algorithm.ZAB;
         // Peers compare this chain hash to tell whether they restored the same backup. An imported backup has no chain
         // hash of its own, so mix in the state digest to tell such backups apart.
@@ -170,7 +202,7 @@ public final class Restoration {
         List<DurableRecord> records = new ArrayList<>();
         records.add(new DurableRecord.SnapshotInstalled(receiver.finish(base), base.applied(), chain, base.digest()));
         records.addAll(zab ? zabLog(base, epoch, first) : paxosLog(base, first));
-        int format = Math.max(FORMAT_MIN, state.semanticsVersion());
+        int format = Math.max(FORMAT_MIN, version);
         long batch = peer.lastBatch();
         for (int from = 0; from < records.size(); from += BATCH_RECORDS_MAX) {
             List<DurableRecord> part = records.subList(from, Math.min(records.size(), from + BATCH_RECORDS_MAX));
@@ -217,18 +249,18 @@ public final class Restoration {
      * the sessions survived, a client could resume its session without noticing that its writes since the backup are
      * lost. The client would also hold locks again that it released after the backup.
      */
-    private static List<byte[]> firstTransactions(StateMachine state) {
+    private static List<byte[]> firstTransactions(long timeMillis, Iterable<StateMachine.SessionView> expired) {
         Operation clearConfig = new Operation.SetData(ZnodePath.of(WriteAuthorizer.CONFIG), new byte[0], -1);
         List<byte[]> transactions = new ArrayList<>();
-        transactions.add(
-                encode(state, new Transaction.Write(null, 0, true, List.of(clearConfig), List.of(Identity.SUPER))));
-        for (StateMachine.SessionView session : state.sessions()) {
-            transactions.add(encode(state, new Transaction.ExpireSession(session.id(), session.generation())));
+        transactions.add(encode(
+                timeMillis, new Transaction.Write(null, 0, true, List.of(clearConfig), List.of(Identity.SUPER))));
+        for (StateMachine.SessionView session : expired) {
+            transactions.add(encode(timeMillis, new Transaction.ExpireSession(session.id(), session.generation())));
         }
         return transactions;
     }
 
-    private static byte[] encode(StateMachine state, Transaction.Body body) {
-        return TransactionCodec.encode(new Transaction(state.lastTimeMillis(), ORIGIN, body));
+    private static byte[] encode(long timeMillis, Transaction.Body body) {
+        return TransactionCodec.encode(new Transaction(timeMillis, ORIGIN, body));
     }
 }

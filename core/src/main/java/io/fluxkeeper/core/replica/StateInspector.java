@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaInspector;
 import io.fluxkeeper.core.replica.fifo.FifoProcessor;
@@ -10,8 +11,11 @@ import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.watch.WatchedPath;
 import io.fluxkeeper.core.watch.Watches;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicaInspector} by reading the replica's current state. */
@@ -68,5 +72,19 @@ record StateInspector(ReplicaContext context, Attachments attachments, Watches s
         return streams.sizeOf(connection) > 0
                 ? streams.pathsOf(connection, limit)
                 : fifo.watchedPaths(connection, limit);
+    }
+
+    @Override
+    public List<SessionInfo> sessions(int limit) {
+        return StreamSupport.stream(context.state.sessions().spliterator(), false)
+                .limit(limit)
+                .map(each -> Objects.requireNonNull(session(each.id())))
+                .toList();
+    }
+
+    @Override
+    public boolean maySeePaths(List<Identity> identities) {
+        return !context.config.access().strict()
+                || context.operators.allows(OperatorPolicy.Action.SEE_REQUESTED_PATHS, identities);
     }
 }

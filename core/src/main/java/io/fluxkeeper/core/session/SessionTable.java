@@ -183,8 +183,12 @@ public final class SessionTable {
         return found.session().generation() == generation ? null : moved(zxid, found.session());
     }
 
-    /** Returns an error if the session limit is reached; otherwise null. */
+    /** Returns an error if the session limit is reached, or a session from ZooKeeper has the id; otherwise null. */
     public @Nullable Refused checkOpen(Zxid zxid) {
+        SessionId id = new SessionId(zxid.value());
+        if (live.containsKey(id) || ended.containsKey(id)) {
+            return Refused.of(zxid, ErrorCode.TOO_BUSY, "the session id is in use; try again");
+        }
         return live.size() < settings.sessionsMax()
                 ? null
                 : Refused.of(
@@ -313,7 +317,8 @@ public final class SessionTable {
             Session session = each.session();
             long generation = session.generation();
             Invariant.check(
-                    generation >= session.id().value() && generation <= applied.value(),
+                    (generation >= session.id().value() || ZooKeeperSessions.isTakenOver(session))
+                            && generation <= applied.value(),
                     "session %s has generation %s, which is not between its id and the applied zxid %s",
                     session.id(),
                     generation,

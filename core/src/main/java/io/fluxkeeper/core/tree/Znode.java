@@ -141,7 +141,9 @@ public final class Znode {
                 creates,
                 stat.aversion(),
                 stat.numChildren(),
-                container ? CONTAINER : ttlMillis == null ? 0 : -ttlMillis);
+                container
+                        ? CONTAINER
+                        : ttlMillis == null ? stat.ephemeralOwner().value() : -ttlMillis);
     }
 
     /**

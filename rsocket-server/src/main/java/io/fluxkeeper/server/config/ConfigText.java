@@ -73,7 +73,7 @@ public final class ConfigText {
     }
 
     /** Returns the parsed value or the key's default; empty if there is neither. */
-    <T> Optional<T> find(ConfigKey<T> key) {
+    public <T> Optional<T> find(ConfigKey<T> key) {
         RawConfigValue configured = values.get(key.name());
         if (configured != null) {
             return Optional.of(configured.as(key));

@@ -49,8 +49,9 @@ final class ConfigValues {
             Pattern.compile("\\*|null|[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\\[[0-9a-f:.]+])(:(\\d{1,5}|\\*))?");
 
     /** The ZooKeeper four-letter words that a peer supports. */
-    static final List<String> WORDS =
-            List.of("ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "wchs", "dirs");
+    static final List<String> WORDS = List.of(
+            "ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "wchs", "dirs", "dump", "wchc", "wchp",
+            "srst", "crst");
 
     static final List<String> TLS_PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 

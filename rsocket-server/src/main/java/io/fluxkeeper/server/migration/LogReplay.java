@@ -6,6 +6,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Applies ZooKeeper's transaction logs to a snapshot, and checks that they continue it without a gap. */
@@ -13,6 +15,8 @@ final class LogReplay {
     // "ZKLG" in ASCII
     private static final int MAGIC = 0x5a4b4c47;
     private static final int BUFFER_BYTES = 1 << 20;
+
+    private static final int HEADER_BYTES = 16;
 
     private final ZooKeeperTree tree;
     private final long snapshot;
@@ -31,6 +35,12 @@ final class LogReplay {
     /** Describes the first sign that transactions are missing or come from another ensemble; null if there is none. */
     private @Nullable String problem;
 
+    /** The position after the last intact transaction of the current log. */
+    private long offset;
+
+    /** The last zxid that was applied in each epoch. */
+    private final Map<Long, Long> epochEnds = new HashMap<>();
+
     LogReplay(ZooKeeperTree snapshot) {
         this.tree = snapshot;
         this.snapshot = snapshot.last;
@@ -45,24 +55,57 @@ final class LogReplay {
      * @param first the zxid in the log's name
      */
     boolean replay(InputStream log, long first) throws IOException {
+        begin(first);
+        return resume(log, true);
+    }
+
+    /** Turns to the log that has this zxid in its name. */
+    void begin(long first) {
         checkFollows(first);
+        offset = 0;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    /** Whether the tree has passed through the state at this zxid. */
+    boolean hasPassed(long zxid) {
+        return zxid <= snapshot || ((int) zxid != 0 && zxid <= epochEnds.getOrDefault(ZooKeeperData.epochOf(zxid), 0L));
+    }
+
+    /**
+     * Continues with the current log. Returns false if its last transaction is incomplete.
+     *
+     * @param log positioned at {@link #offset}
+     * @param closed whether ZooKeeper has stopped writing this log, so that nothing may follow an unreadable transaction
+     */
+    boolean resume(InputStream log, boolean closed) throws IOException {
         JuteFileReader reader = new JuteFileReader(log);
         try {
-            reader.requireHeader(MAGIC);
+            if (offset == 0) {
+                reader.requireHeader(MAGIC);
+                offset = HEADER_BYTES;
+            }
             while (log.available() > 0) {
                 long sum = reader.readLong();
                 int length = reader.readInt();
                 if (length <= 0) {
-                    requireOnlyZeros(log);
+                    if (closed) {
+                        requireOnlyZeros(log);
+                    }
                     return true;
                 }
                 TxnLogEntry entry = TxnLogEntry.read(log, sum, length);
                 if (!entry.isIntact()) {
-                    entry.requireTorn();
-                    requireOnlyZeros(log);
+                    if (closed) {
+                        entry.requireTorn();
+                        requireOnlyZeros(log);
+                    }
                     return false;
                 }
                 apply(entry.body());
+                offset += entry.size();
             }
             return true;
         } catch (EOFException truncated) {
@@ -98,6 +141,7 @@ final class LogReplay {
             if (zxid > snapshot) {
                 checkFollows(zxid);
                 tree.apply(zxid, timeMillis, session, type, entry);
+                epochEnds.put(ZooKeeperData.epochOf(zxid), zxid);
             }
         } catch (EOFException unknown) {
             throw new DamagedFileException("a transaction has an unknown format");
@@ -125,7 +169,18 @@ final class LogReplay {
             report("the logs hold no transaction, so all writes after the snapshot would be missing");
         } else if (logged < known) {
             report("the logs end at " + hex(logged) + ", but the snapshot has changes up to " + hex(known));
-        } else if (tree.loggedDigest != null && !TreeDigest.matches(tree.znodes, tree.loggedDigest)) {
+        }
+        return verify();
+    }
+
+    /** Returns the reason why the tree is not ZooKeeper's state at the last replayed zxid, or null if there is none. */
+    @Nullable String verify() {
+        long highest = tree.highestZxid();
+        if (highest > tree.last) {
+            reportMissing(tree.last, highest);
+        } else if (problem == null
+                && tree.loggedDigest != null
+                && !TreeDigest.matches(tree.znodes, tree.loggedDigest)) {
             report(
                     "the znodes do not match the digest in ZooKeeper's log, so a log is missing or from another ensemble");
         }

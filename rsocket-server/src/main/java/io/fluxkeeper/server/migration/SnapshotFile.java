@@ -34,14 +34,14 @@ final class SnapshotFile {
 
     private SnapshotFile() {}
 
-    /** Passes each znode to the consumer, then verifies the checksum. */
-    static void read(InputStream in, BiConsumer<String, ZooKeeperZnode> consumer) throws IOException {
+    /** Passes on each session with its timeout and each znode, then verifies the checksum. */
+    static void read(InputStream in, BiConsumer<Long, Integer> timeouts, BiConsumer<String, ZooKeeperZnode> consumer)
+            throws IOException {
         Adler32 sum = new Adler32();
         JuteFileReader reader = new JuteFileReader(new CheckedInputStream(in, sum));
         reader.requireHeader(MAGIC);
         for (int sessions = reader.readCount(); sessions > 0; sessions--) {
-            reader.readLong();
-            reader.readInt();
+            timeouts.accept(reader.readLong(), reader.readInt());
         }
         Map<Long, @Nullable List<Acl>> acls = new HashMap<>();
         for (int left = reader.readCount(); left > 0; left--) {

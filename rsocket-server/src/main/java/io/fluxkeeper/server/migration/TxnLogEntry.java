@@ -43,6 +43,11 @@ final class TxnLogEntry {
         return new TxnLogEntry(sum, length, log.readNBytes(length + 1));
     }
 
+    /** The size of the entry in the file. */
+    int size() {
+        return HEAD_BYTES + bytes.length;
+    }
+
     boolean isIntact() {
         return isBody(0, length, sum);
     }

@@ -3,12 +3,15 @@ package io.fluxkeeper.server.migration;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.backup.BackupWriter;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SettingDefinition;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
@@ -27,8 +30,11 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a ZooKeeper tree into a Fluxkeeper backup. Sessions and their ephemeral znodes are not imported. */
+/** Converts a ZooKeeper tree into the rows of a Fluxkeeper state. */
 final class ZooKeeperConversion {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final String CONFIG = "/zookeeper/config";
@@ -58,8 +64,11 @@ final class ZooKeeperConversion {
 
     final LargestWrite largest = new LargestWrite();
 
-    /** The imported znodes, sorted by storage key. */
-    private final TreeMap<String, ZooKeeperZnode> kept = new TreeMap<>();
+    /** The imported znodes by path, in the order of their storage keys. */
+    private final Map<String, ZooKeeperZnode> kept = new LinkedHashMap<>();
+
+    private final Map<Long, Integer> sessions;
+    private final Map<String, Long> changedSettings;
 
     private final Map<String, Integer> children = new HashMap<>();
 
@@ -71,14 +80,30 @@ final class ZooKeeperConversion {
     private long bytes;
     private long newest;
 
+    /** Leaves out the sessions and their ephemeral znodes. */
     ZooKeeperConversion(ZooKeeperTree tree) {
-        last = tree.last;
-        new TreeMap<>(tree.znodes).forEach(this::convert); // sorting puts each parent before its children
+        this(tree, Map.of(), Map.of());
+    }
+
+    /** @param sessions the timeouts of the sessions to keep, by ZooKeeper's id */
+    ZooKeeperConversion(ZooKeeperTree tree, Map<Long, Integer> sessions, Map<String, Long> changedSettings) {
+        this.last = tree.last;
+        this.sessions = sessions;
+        this.changedSettings = changedSettings;
+        tree.znodes.entrySet().stream()
+                .map(each -> Map.entry(StateTable.ZNODES.storedKey(each.getKey()), each))
+                .sorted(Map.Entry.comparingByKey()) // puts each parent before its children
+                .map(Map.Entry::getValue)
+                .forEachOrdered(each -> convert(each.getKey(), each.getValue()));
+        sessions.keySet().stream()
+                .filter(id -> !ZooKeeperSessions.canKeep(id))
+                .forEach(id -> problems.add("session " + ZxidFormat.hex(id)
+                        + ": its id cannot be kept; reboot the server that issued it, and restart its client"));
     }
 
     private void convert(String path, ZooKeeperZnode znode) {
         pathWarnings.check(path, znode.isEphemeral());
-        if (znode.isEphemeral()) {
+        if (znode.isEphemeral() && !sessions.containsKey(znode.owner)) {
             ephemerals++;
             return;
         }
@@ -98,7 +123,7 @@ final class ZooKeeperConversion {
     }
 
     private void keep(String path, ZooKeeperZnode znode) {
-        kept.put(StateTable.ZNODES.storedKey(path), znode);
+        kept.put(path, znode);
         String parent = ZooKeeperTree.parentOf(path);
         if (parent != null) {
             children.merge(parent, 1, Integer::sum);
@@ -127,7 +152,7 @@ final class ZooKeeperConversion {
     /** Returns the reason why the znode cannot be imported, or null if it can. */
     private @Nullable String importProblem(String path, ZooKeeperZnode znode) {
         String parent = ZooKeeperTree.parentOf(path);
-        if (parent != null && !kept.containsKey(StateTable.ZNODES.storedKey(parent))) {
+        if (parent != null && !kept.containsKey(parent)) {
             return "the parent znode is not imported";
         }
         if (path.equals(MemberList.PATH) || Users.isWithin(path)) {
@@ -160,7 +185,7 @@ final class ZooKeeperConversion {
     long heapBytes() {
         long sum = 0;
         for (Map.Entry<String, ZooKeeperZnode> each : kept.entrySet()) {
-            String path = StateTable.ZNODES.keyOf(each.getKey());
+            String path = each.getKey();
             sum += ZnodeTree.heapBytesOf(path, znode(path, each.getValue()));
         }
         return sum;
@@ -170,12 +195,33 @@ final class ZooKeeperConversion {
         return new Zxid(last);
     }
 
+    long timeMillis() {
+        return newest;
+    }
+
+    /** Writes the state as a backup. */
     void writeTo(OutputStream out) throws IOException {
-        Rows rows = new Rows(out);
+        BackupWriter backup = new BackupWriter();
+        out.write(backup.header(NO_ENSEMBLE));
+        out.write(backup.end(read(chunk -> out.write(backup.chunk(chunk)))));
+    }
+
+    StateMeta read(BackupReader.ChunkConsumer consumer) throws IOException {
+        Rows rows = new Rows(consumer);
         for (Map.Entry<String, ZooKeeperZnode> each : kept.entrySet()) {
             BinaryWriter row = new BinaryWriter();
-            znode(StateTable.ZNODES.keyOf(each.getKey()), each.getValue()).writeTo(row);
-            rows.add(StateTable.ZNODES, each.getKey(), row.toByteArray());
+            znode(each.getKey(), each.getValue()).writeTo(row);
+            rows.add(StateTable.ZNODES, StateTable.ZNODES.storedKey(each.getKey()), row.toByteArray());
+        }
+        List<Session> sorted = sessions.entrySet().stream()
+                .map(each -> ZooKeeperSessions.takenOver(each.getKey(), each.getValue()))
+                .sorted(Comparator.comparing(Session::id))
+                .toList();
+        for (Session session : sorted) {
+            BinaryWriter row = new BinaryWriter();
+            session.writeTo(row);
+            rows.add(
+                    StateTable.SESSIONS, HexFormat.of().toHexDigits(session.id().value()), row.toByteArray());
         }
         for (Map.Entry<String, Long> each : settings().entrySet()) {
             rows.add(
@@ -186,7 +232,7 @@ final class ZooKeeperConversion {
         for (Map.Entry<BlobRef, byte[]> each : blobs.entrySet()) {
             rows.add(StateTable.VALUES, each.getKey().key(), each.getValue());
         }
-        rows.finish(last());
+        return rows.finish(last());
     }
 
     private Znode znode(String path, ZooKeeperZnode old) {
@@ -202,7 +248,7 @@ final class ZooKeeperConversion {
                 old.version,
                 0,
                 old.aversion,
-                SessionId.NONE,
+                old.isEphemeral() ? ZooKeeperSessions.fromWire(old.owner) : SessionId.NONE,
                 data == null ? 0 : data.length,
                 count,
                 new Zxid(old.pzxid));
@@ -215,25 +261,25 @@ final class ZooKeeperConversion {
         TreeMap<String, Long> changes =
                 new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()));
         changes.put(SettingDefinition.ENFORCE_ACLS, 1L);
+        changes.putAll(changedSettings);
         TreeMap<String, Long> all =
                 new TreeMap<>(EnsembleSettings.DEFAULT.with(changes).byName());
         all.put(StateMachine.TIME_SETTING, newest);
         return all;
     }
 
-    /** Writes rows as a backup, in chunks of one table each. */
+    /** Groups rows into chunks of one table each. */
     private static final class Rows {
-        private final BackupWriter backup = new BackupWriter();
+
         private final StateDigest digest = new StateDigest();
         private final List<String> keys = new ArrayList<>();
         private final List<byte[]> values = new ArrayList<>();
-        private final OutputStream out;
+        private final BackupReader.ChunkConsumer consumer;
         private StateTable table = StateTable.ZNODES;
         private long bytes;
 
-        Rows(OutputStream out) throws IOException {
-            this.out = out;
-            out.write(backup.header(NO_ENSEMBLE));
+        Rows(BackupReader.ChunkConsumer consumer) {
+            this.consumer = consumer;
         }
 
         void add(StateTable rowTable, String key, byte[] value) throws IOException {
@@ -246,15 +292,15 @@ final class ZooKeeperConversion {
             bytes += key.length() + value.length;
         }
 
-        void finish(Zxid applied) throws IOException {
+        StateMeta finish(Zxid applied) throws IOException {
             flush();
-            out.write(backup.end(new StateMeta(applied, 0, digest.value())));
+            return new StateMeta(applied, 0, digest.value());
         }
 
         private void flush() throws IOException {
             StateChunk chunk = StateChunk.of(table, keys, values);
             digest.accept(chunk);
-            out.write(backup.chunk(chunk));
+            consumer.accept(chunk);
             keys.clear();
             values.clear();
             bytes = 0;

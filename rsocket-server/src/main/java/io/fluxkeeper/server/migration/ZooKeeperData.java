@@ -23,7 +23,7 @@ final class ZooKeeperData {
     static final String CURRENT_EPOCH = "currentEpoch";
 
     private static final String SNAPSHOT = SnapshotFile.PREFIX;
-    private static final String LOG = "log.";
+    static final String LOG = "log.";
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Path dataDir;
@@ -57,16 +57,16 @@ final class ZooKeeperData {
     }
 
     /** Lists the files with that prefix, sorted by the zxid in their names. */
-    private static List<Path> files(Path directory, String prefix) throws IOException {
+    static List<Path> files(Path directory, String prefix) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
-            return all.filter(file -> zxidOf(file, prefix) >= 0)
+            return all.filter(file -> zxidOf(file, prefix) >= 0 && !file.endsWith(ZooKeeperFence.NAME))
                     .sorted(Comparator.comparingLong(file -> zxidOf(file, prefix)))
                     .toList();
         }
     }
 
     /** Returns the zxid in the file's name, or -1 if the name does not match. */
-    private static long zxidOf(Path file, String prefix) {
+    static long zxidOf(Path file, String prefix) {
         String name = file.getFileName().toString();
         String number = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
         int end = number.indexOf('.');
@@ -104,13 +104,13 @@ final class ZooKeeperData {
         return tree;
     }
 
-    private @Nullable ZooKeeperTree readNewestSnapshot() throws IOException {
+    @Nullable ZooKeeperTree readNewestSnapshot() throws IOException {
         for (int i = snapshots.size() - 1; i >= 0; i--) {
             Path snapshot = snapshots.get(i);
             try (InputStream in = open(snapshot)) {
                 ZooKeeperTree tree = new ZooKeeperTree();
                 tree.last = zxidOf(snapshot, SNAPSHOT);
-                SnapshotFile.read(in, tree::put);
+                SnapshotFile.read(in, tree.sessions::put, tree::put);
                 return tree;
             } catch (DamagedFileException | EOFException | ZipException damaged) {
                 notes.accept(snapshot.getFileName() + " is incomplete or damaged; using older files");
@@ -119,14 +119,18 @@ final class ZooKeeperData {
         return null;
     }
 
-    /** Replays the logs, starting with the last one that begins at or before the snapshot. */
-    private void replay(ZooKeeperTree tree) throws IOException {
+    /** Returns the logs from the last one that begins at or before the zxid. */
+    static List<Path> logsFrom(long zxid, List<Path> logs) {
         int first = 0;
         for (int i = 0; i < logs.size(); i++) {
-            first = zxidOf(logs.get(i), LOG) <= tree.last ? i : first;
+            first = zxidOf(logs.get(i), LOG) <= zxid ? i : first;
         }
+        return logs.subList(first, logs.size());
+    }
+
+    private void replay(ZooKeeperTree tree) throws IOException {
         LogReplay replay = new LogReplay(tree);
-        for (Path log : logs.subList(first, logs.size())) {
+        for (Path log : logsFrom(tree.last, logs)) {
             try (InputStream in = open(log)) {
                 if (!replay.replay(in, zxidOf(log, LOG))) {
                     notes.accept(log.getFileName() + " ends with a partially written transaction");

@@ -137,7 +137,7 @@ public final class ZooKeeperExport {
                 writeSnapshot(new SnapshotFile.Writer(out, acls), values);
             }
             try (InputStream written = ZooKeeperData.open(unfinished)) {
-                SnapshotFile.read(written, (path, znode) -> {});
+                SnapshotFile.read(written, (session, timeout) -> {}, (path, znode) -> {});
             }
         });
         String epoch = Long.toString(ZooKeeperData.epochOf(zxid));

@@ -35,7 +35,10 @@ final class ZooKeeperTree {
 
     final Map<String, ZooKeeperZnode> znodes = new HashMap<>();
 
-    /** For each session, the paths at which it has ever owned an ephemeral znode. */
+    /** The timeout of each session, in milliseconds. */
+    final Map<Long, Integer> sessions = new HashMap<>();
+
+    /** For each session, the paths of its ephemeral znodes. After a fuzzy snapshot, some may have another owner. */
     private final Map<Long, Set<String>> owned = new HashMap<>();
 
     /** The zxid of the last transaction applied. */
@@ -54,6 +57,11 @@ final class ZooKeeperTree {
         if (znode.isEphemeral()) {
             owned.computeIfAbsent(znode.owner, session -> new HashSet<>()).add(path);
         }
+    }
+
+    /** Returns the largest number of ephemeral znodes that one session owns. */
+    int mostEphemerals() {
+        return owned.values().stream().mapToInt(Set::size).max().orElse(0);
     }
 
     /** Returns the highest zxid in any znode's stat. */
@@ -80,7 +88,7 @@ final class ZooKeeperTree {
         switch (type) {
             case ERROR -> failed = true;
             case MULTI -> failed = !multi(zxid, timeMillis, session, record);
-            case CREATE_SESSION -> record.readInt(); // skip the session timeout
+            case CREATE_SESSION -> sessions.put(session, record.readInt());
             case CLOSE_SESSION -> close(session, zxid, record);
             default -> operation(zxid, timeMillis, session, type, record);
         }
@@ -95,6 +103,7 @@ final class ZooKeeperTree {
      * updating.
      */
     private void close(long session, long zxid, JuteFileReader record) throws IOException {
+        sessions.remove(session);
         for (String path : Objects.requireNonNullElse(owned.remove(session), Set.<String>of())) {
             ZooKeeperZnode znode = znodes.get(path);
             if (znode != null && znode.owner == session) {
@@ -193,7 +202,11 @@ final class ZooKeeperTree {
      * deletion.
      */
     private void delete(String path, long zxid) {
-        znodes.remove(path);
+        ZooKeeperZnode deleted = znodes.remove(path);
+        Set<String> ofOwner = deleted == null ? null : owned.get(deleted.owner);
+        if (ofOwner != null) {
+            ofOwner.remove(path);
+        }
         ZooKeeperZnode parent = znodes.get(parentOf(path));
         if (parent != null) {
             parent.pzxid = Math.max(parent.pzxid, zxid);

@@ -13,9 +13,10 @@ import java.util.Objects;
 import reactor.core.publisher.Mono;
 import reactor.netty.ChannelBindException;
 import reactor.netty.DisposableServer;
+import reactor.netty.tcp.TcpServer;
 
 /** Helpers for binding a peer's ports and reporting bind failures. */
-final class Listening {
+public final class Listening {
     private static final Duration LISTEN_TIME = Duration.ofSeconds(30);
 
     private Listening() {}
@@ -43,6 +44,14 @@ final class Listening {
             throw new StartException(
                     "cannot listen for " + port.who() + " at " + port.address() + ": " + reason(cause), failure);
         }
+    }
+
+    /** Binds a server to a configured address, and blocks until it listens. */
+    public static DisposableServer listen(ServerConfig config, String who, HostPort configured, TcpServer server) {
+        InetSocketAddress address = address(config, configured, who);
+        return listen(
+                List.of(new Port(who, configured)),
+                server.bindAddress(() -> address).bind());
     }
 
     private static Port withNumber(int number, List<Port> ports) {

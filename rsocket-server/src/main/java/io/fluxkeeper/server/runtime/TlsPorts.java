@@ -20,12 +20,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Builds the TLS setup of a peer's ports from its configuration. */
-final class TlsPorts {
+public final class TlsPorts {
     private static final Logger LOG = LoggerFactory.getLogger(TlsPorts.class);
 
     private TlsPorts() {}
 
     static PeerTls ofPeers(ServerConfig config, PeerMeters meters) {
+        PeerTls tls = ofPeers(config);
+        TlsSettings settings = config.tls();
+        if (settings == null || settings.clients() == TlsUse.OFF) {
+            tls.registerMeters(meters, "");
+        } else if (!settings.peerFiles().equals(settings.files())) {
+            tls.registerMeters(meters, "peer-");
+        }
+        tls.registerPlainMeters(meters);
+        return tls;
+    }
+
+    /** Builds the TLS setup between peers, without meters. */
+    public static PeerTls ofPeers(ServerConfig config) {
         TlsSettings settings = config.tls();
         if (settings == null || settings.peers() == TlsUse.OFF) {
             return PeerTls.OFF;
@@ -33,14 +46,7 @@ final class TlsPorts {
         try {
             ReloadingTlsContexts files = load(config, settings, settings.peerFiles());
             warn("other peers", files.problem(), settings.peerFiles());
-            PeerTls tls = PeerTls.of(files, settings.peers() == TlsUse.BOTH);
-            if (settings.clients() == TlsUse.OFF) {
-                tls.registerMeters(meters, "");
-            } else if (!settings.peerFiles().equals(settings.files())) {
-                tls.registerMeters(meters, "peer-");
-            }
-            tls.registerPlainMeters(meters);
-            return tls;
+            return PeerTls.of(files, settings.peers() == TlsUse.BOTH);
         } catch (IllegalArgumentException unusable) {
             throw new StartException("TLS: " + unusable.getMessage(), unusable);
         }
@@ -51,7 +57,7 @@ final class TlsPorts {
      *
      * @param forProbes whether the port also serves probes, which have no client certificate
      */
-    static PortTls ofClients(ServerConfig config, boolean forProbes) {
+    public static PortTls ofClients(ServerConfig config, boolean forProbes) {
         TlsSettings settings = config.tls();
         if (settings == null || settings.clients() == TlsUse.OFF) {
             return PortTls.OFF;

@@ -43,6 +43,7 @@ final class ZooKeeperPorts {
                         listener,
                         new Listening.Port("ZooKeeper clients", regular),
                         beginTls(config.tls(), front, false));
+                listener.bound(primary().address().port(), false);
             }
             if (secure != null) {
                 bind(
@@ -51,6 +52,7 @@ final class ZooKeeperPorts {
                         new Listening.Port("ZooKeeper clients with TLS", secure),
                         beginTls(config.tls(), front, true));
                 secureAddress = bound.get(bound.size() - 1).address();
+                listener.bound(secureAddress.port(), true);
                 LOG.info("listening for ZooKeeper clients with TLS at {}", secureAddress);
             }
         } catch (StartException failure) {

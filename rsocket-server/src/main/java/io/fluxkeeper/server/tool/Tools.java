@@ -51,7 +51,7 @@ public final class Tools {
         }
     }
 
-    static String describe(Exception failure) {
+    public static String describe(Exception failure) {
         return failure instanceof FileSystemException named
                 ? named.getFile() + ": " + FileErrors.reason(named)
                 : String.valueOf(failure.getMessage());

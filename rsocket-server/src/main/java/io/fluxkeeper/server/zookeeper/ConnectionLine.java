@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import java.util.Locale;
 
 /** Formats a connection exactly as ZooKeeper lists it, because tools parse these lines field by field. */
@@ -28,7 +29,7 @@ final class ConnectionLine {
         return String.format(
                 Locale.ROOT,
                 ",sid=0x%x,lop=%s,est=%d,to=%d,lcxid=0x%x,lzxid=0x%x,lresp=%d,llat=%d,minlat=%d,avglat=%.0f,maxlat=%d)",
-                session.session().value(),
+                ZooKeeperSessions.toWire(session.session()),
                 name(last.operation()),
                 connection.sinceMillis(),
                 session.timeoutMillis(),

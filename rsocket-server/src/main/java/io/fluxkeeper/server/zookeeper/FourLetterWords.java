@@ -1,10 +1,16 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import reactor.core.publisher.Mono;
 
 /** ZooKeeper's four-letter words, which health checks and status pages send instead of a frame. */
 final class FourLetterWords {
+    private static final Set<String> FOR_OPERATORS = Set.of("dump", "wchc", "wchp", "srst", "crst");
+
     private final ServerReply.Overview overview;
     private final ServerReply.Status status;
     private final ZooKeeperServices services;
@@ -18,12 +24,29 @@ final class FourLetterWords {
         this.traffic = services.traffic();
     }
 
-    /**
-     * Returns the response to a four-letter word.
-     *
-     * @param port the local port on which the command arrived
-     */
-    static String answer(String word, ServerReply.Overview overview, ZooKeeperServices services, int port) {
+    /** Returns the response to a four-letter word. */
+    static Mono<String> answer(
+            String word, ServerReply.Overview overview, ZooKeeperServices services, List<Identity> caller) {
+        if (!overview.answersReads()) {
+            return Mono.just(fromOverview(word, overview, services));
+        }
+        if (FOR_OPERATORS.contains(word) && !overview.mayListClients()) {
+            return Mono.just(onlyForOperators(word));
+        }
+        return switch (word) {
+            case "dirs" -> services.directorySizes().map(FourLetterWords::directories);
+            case "dump", "wchc", "wchp" -> SessionListing.of(word, services, caller);
+            case "srst" -> services.resetTraffic(true).thenReturn("Server stats reset.\n");
+            case "crst" -> services.resetTraffic(false).thenReturn("Connection stats reset.\n");
+            default -> Mono.just(fromOverview(word, overview, services));
+        };
+    }
+
+    static String onlyForOperators(String word) {
+        return word + " is not executed because only operators may run it.\n";
+    }
+
+    private static String fromOverview(String word, ServerReply.Overview overview, ZooKeeperServices services) {
         ServerReply.Status status = overview.status();
         if (word.equals("ruok")) {
             return "imok";
@@ -37,7 +60,7 @@ final class FourLetterWords {
         FourLetterWords words = new FourLetterWords(overview, services);
         switch (word) {
             case "mntr" -> words.monitor();
-            case "conf" -> words.configuration(port);
+            case "conf" -> words.configuration();
             case "cons" -> words.connections(false);
             case "wchs" -> words.watches();
             case "envi" -> words.environment();
@@ -47,7 +70,7 @@ final class FourLetterWords {
     }
 
     /** Returns a serving peer's response to {@code dirs}, the only four-letter word that reads the disk. */
-    static String directories(DirectorySizes sizes) {
+    private static String directories(DirectorySizes sizes) {
         return "datadir_size: " + sizes.data() + "\nlogdir_size: " + sizes.journal() + "\n";
     }
 
@@ -89,10 +112,10 @@ final class FourLetterWords {
         });
     }
 
-    private void configuration(int port) {
+    private void configuration() {
         ZooKeeperSettings settings = services.settings();
-        line("clientPort=" + port);
-        line("secureClientPort=-1");
+        line("clientPort=" + services.plainPort());
+        line("secureClientPort=" + services.securePort());
         line("dataDir=" + settings.dataDirectory());
         line("dataLogDir=" + settings.journalDirectory());
         line("tickTime=" + ZooKeeperServices.TICK_MILLIS);

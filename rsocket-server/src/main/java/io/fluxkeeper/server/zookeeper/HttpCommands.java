@@ -2,6 +2,7 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -120,7 +121,7 @@ public final class HttpCommands {
         json.put("packets_sent", traffic.sentCount());
         ServerReply.SessionOpened session = connection.session();
         if (session != null) {
-            json.put("session_id", session.session().value());
+            json.put("session_id", ZooKeeperSessions.toWire(session.session()));
             json.put("session_timeout", session.timeoutMillis());
         }
         return json;

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
@@ -63,7 +64,12 @@ final class ReplyEncoder {
      * @param withReadOnly whether the request had the readOnly flag; the client expects the flag back only in that case
      */
     ByteBuf connected(ServerReply.SessionOpened opened, boolean withReadOnly, boolean readOnly) {
-        return connected(opened.timeoutMillis(), opened.session().value(), opened.password(), withReadOnly, readOnly);
+        return connected(
+                opened.timeoutMillis(),
+                ZooKeeperSessions.toWire(opened.session()),
+                opened.password(),
+                withReadOnly,
+                readOnly);
     }
 
     /** The response for an unknown session or a wrong session password. */
@@ -308,7 +314,7 @@ final class ReplyEncoder {
         out.writeLong(stat.czxid().value()).writeLong(stat.mzxid().value());
         out.writeLong(stat.ctime()).writeLong(stat.mtime());
         out.writeInt(stat.version()).writeInt(stat.cversion()).writeInt(stat.aversion());
-        out.writeLong(stat.ephemeralOwner().value());
+        out.writeLong(ZooKeeperSessions.toWire(stat.ephemeralOwner()));
         out.writeInt(stat.dataLength()).writeInt(stat.numChildren());
         out.writeLong(stat.pzxid().value());
     }

@@ -68,6 +68,24 @@ final class TrafficStats {
         shortest.accumulateAndGet(other.shortest.get(), Math::min);
     }
 
+    /** Resets the counts. Only the thread that updates them may call this. */
+    synchronized void clear() {
+        nanos.set(0);
+        sent.set(0);
+        received.set(0);
+        longest.set(0);
+        shortest.set(Long.MAX_VALUE);
+    }
+
+    /** Returns a copy that also counts the earlier traffic. */
+    TrafficStats plus(TrafficStats earlier) {
+        TrafficStats sum = new TrafficStats();
+        sum.add(this);
+        sum.add(earlier);
+        sum.last.set(last.get());
+        return sum;
+    }
+
     /** The last response, or null if there has been none. */
     @Nullable LastResponse last() {
         return last.get();

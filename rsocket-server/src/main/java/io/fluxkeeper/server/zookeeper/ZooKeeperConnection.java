@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.zookeeper;
 
-import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.audit.SlowRequests;
@@ -71,6 +71,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final Identities identities;
     private final @Nullable SaslHandshake sasl;
     private final TrafficStats traffic = new TrafficStats();
+
+    /** The traffic that {@code srst} has removed from the server's totals. */
+    private final TrafficStats earlierTraffic = new TrafficStats();
+
     private final LoadRecorder load;
     private final ZooKeeperRequestReader reader;
     private final ReplyEncoder writer;
@@ -171,7 +175,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     @Override
     public long requests() {
-        return traffic.receivedCount();
+        return traffic.receivedCount() + earlierTraffic.receivedCount();
     }
 
     @Override
@@ -200,8 +204,25 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return opened != null && opened.windowMax() == 0;
     }
 
+    /** The traffic since the last {@code crst}. */
     TrafficStats traffic() {
+        return traffic.plus(earlierTraffic);
+    }
+
+    /** This connection's share of the server's totals. */
+    TrafficStats serverTraffic() {
         return traffic;
+    }
+
+    /** Resets either the server's statistics or the connection's, and keeps the others. Call on the event loop. */
+    void resetTraffic(boolean ofServer) {
+        if (ofServer) {
+            earlierTraffic.add(traffic);
+        } else if (services.connections().contains(this)) {
+            services.ended().add(traffic);
+            earlierTraffic.clear();
+        }
+        traffic.clear();
     }
 
     int unanswered() {
@@ -281,16 +302,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         frame.readInt(); // the protocol version, always 0
         Zxid seen = new Zxid(Math.max(0, frame.readLong()));
         int timeout = Math.max(1, frame.readInt());
-        long named = frame.readLong();
-        // A ZooKeeper server whose myid is above 127 issues negative session ids. Treat such a session as expired.
-        long wanted = named < 0 ? Long.MAX_VALUE : named;
+        long wanted = frame.readLong();
         byte[] password = frame.readBytes();
         withReadOnly = frame.remaining() > 0;
         boolean opens = wanted == 0 || password == null;
         FifoRequest.Connect connect = new FifoRequest.Connect(
                 seen,
                 timeout,
-                opens ? null : new SessionId(wanted),
+                opens ? null : ZooKeeperSessions.fromWire(wanted),
                 opens || password == null ? services.front().passwords().next() : password,
                 withReadOnly && frame.readBoolean());
         PendingZooKeeperRequest pending = new PendingZooKeeperRequest(
@@ -360,7 +379,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         deadline.cancel(false);
         connecting = true;
         List<String> answered = services.settings().words();
-        if (answered.contains(word)) {
+        if (answered.contains(word)
+                || (word.equals("isro") && services.front().access().readOnlyMode())) {
             FifoRequest status = new FifoRequest.Status();
             submit(
                     new PendingZooKeeperRequest(
@@ -372,16 +392,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     private void answerFourLetterWord(String word, ServerReply.Overview overview) {
-        if (word.equals("dirs") && overview.answersReads()) {
-            // Keep the connection open while the directory sizes are computed, even if the client half-closes it.
-            closing = true;
-            services.directorySizes()
-                    .map(FourLetterWords::directories)
-                    .subscribe(answer -> channel.eventLoop().execute(() -> out.writeAndClose(answer)));
-        } else {
-            int port = ((InetSocketAddress) channel.localAddress()).getPort();
-            answerFourLetterWord(word, FourLetterWords.answer(word, overview, services, port));
-        }
+        // Keep the connection open while the response is computed, even if the client half-closes it.
+        closing = true;
+        FourLetterWords.answer(word, overview, services, identities.known())
+                .subscribe(answer -> channel.eventLoop().execute(() -> {
+                    if (channel.isActive()) {
+                        answerFourLetterWord(word, answer);
+                    }
+                }));
     }
 
     /**

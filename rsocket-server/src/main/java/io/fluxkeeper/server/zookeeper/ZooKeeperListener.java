@@ -85,6 +85,11 @@ public final class ZooKeeperListener {
         loop.execute(config::register);
     }
 
+    /** Records a bound port for {@code conf}. */
+    public void bound(int port, boolean secure) {
+        (secure ? services.securePort() : services.plainPort()).set(port);
+    }
+
     private void serve(Connection connection) {
         Channel channel = connection.channel();
         Admission.Ticket ticket =

@@ -6,12 +6,16 @@ import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.front.ThrottledLog;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * The state that all connections of the ZooKeeper port share.
@@ -23,6 +27,9 @@ import reactor.core.publisher.Mono;
  * @param startNanos when this port was opened
  * @param closings logs why connections are closed
  * @param warnedNanos when the last rate-limited warning was logged
+ * @param plainPort the bound client port; -1 for none
+ * @param securePort the bound secure port; -1 for none
+ * @param listings limits the lists of sessions that are being built
  */
 record ZooKeeperServices(
         FrontServices front,
@@ -36,7 +43,10 @@ record ZooKeeperServices(
         long startNanos,
         ThrottledLog closings,
         ProvisionalSessions provisional,
-        AtomicLong warnedNanos) {
+        AtomicLong warnedNanos,
+        AtomicInteger plainPort,
+        AtomicInteger securePort,
+        Semaphore listings) {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperServices.class);
 
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -57,7 +67,10 @@ record ZooKeeperServices(
                 System.nanoTime(),
                 new ThrottledLog(LoggerFactory.getLogger(ZooKeeperConnection.class), Level.INFO),
                 new ProvisionalSessions(),
-                new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS));
+                new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS),
+                new AtomicInteger(-1),
+                new AtomicInteger(-1),
+                new Semaphore(SessionListing.CONCURRENT_MAX));
     }
 
     long uptimeMillis() {
@@ -77,8 +90,20 @@ record ZooKeeperServices(
     TrafficStats traffic() {
         TrafficStats all = new TrafficStats();
         all.add(ended);
-        connections.forEach(connection -> all.add(connection.traffic()));
+        connections.forEach(connection -> all.add(connection.serverTraffic()));
         return all;
+    }
+
+    /** Resets the server's totals, or the statistics of each connection. */
+    Mono<Void> resetTraffic(boolean ofServer) {
+        if (ofServer) {
+            ended.clear();
+        }
+        return Flux.fromIterable(connections)
+                .flatMap(connection -> Mono.fromRunnable(() -> connection.resetTraffic(ofServer))
+                        .subscribeOn(
+                                Schedulers.fromExecutor(connection.channel().eventLoop())))
+                .then();
     }
 
     void opened(ZooKeeperConnection connection) {
@@ -88,7 +113,7 @@ record ZooKeeperServices(
 
     void closed(ZooKeeperConnection connection) {
         if (connections.remove(connection)) {
-            ended.add(connection.traffic());
+            ended.add(connection.serverTraffic());
         }
         front.port().remove(connection);
     }

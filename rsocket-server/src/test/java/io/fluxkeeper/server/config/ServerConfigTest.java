@@ -174,7 +174,7 @@ class ServerConfigTest {
 
     @Test
     void fourLetterWordsAreAllOrSomeOrNone() {
-        assertThat(of("id: 1").zooKeeperWords()).hasSize(10);
+        assertThat(of("id: 1").zooKeeperWords()).hasSize(15);
         assertThat(of("zookeeper:\n  words: [ruok, mntr]").zooKeeperWords()).containsExactly("ruok", "mntr");
         assertThat(of("zookeeper:\n  words: off").zooKeeperWords()).isEmpty();
         assertThatThrownBy(() -> of("zookeeper:\n  words: ruok,kill"))

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica.contract;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.watch.WatchedPath;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaUse;
 import io.fluxkeeper.core.znode.Stat;
@@ -35,6 +36,12 @@ public interface ReplicaInspector {
 
     /** Returns the session's details; null if the session has ended. */
     @Nullable SessionInfo session(SessionId id);
+
+    /** Whether a ZooKeeper client may see the paths that other clients use. */
+    boolean maySeePaths(List<Identity> identities);
+
+    /** Returns the sessions with the lowest ids. */
+    List<SessionInfo> sessions(int limit);
 
     List<ZnodePath> ephemerals(SessionId id, int limit);
 

@@ -13,6 +13,7 @@ import io.fluxkeeper.core.replica.session.Attachments.Attachment;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.write.RequestedWrite;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +34,14 @@ public final class FifoSessions {
         this.writes = writes;
     }
 
-    void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
-        writes.open(caller, request, freshPassword);
+    void open(Caller caller, ClientRequest.OpenSession request, byte[] password) {
+        SessionId session = request.session();
+        byte[] key = session == null ? null : ZooKeeperSessions.keyFor(session, password);
+        if (session != null && key != null) {
+            writes.attach(caller, session, password, key);
+        } else {
+            writes.open(caller, request, password);
+        }
     }
 
     void heartbeat(ReplyHandle handle, SessionId session) {

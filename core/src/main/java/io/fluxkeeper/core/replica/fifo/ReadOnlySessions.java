@@ -10,13 +10,13 @@ import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.session.SessionKeys;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of ZooKeeper clients in read-only mode. They are not logged, and keep no real session alive. */
 final class ReadOnlySessions {
-    /** New read-only sessions get ids from here on. No zxid, and so no owner of an ephemeral znode, is that high. */
-    private static final long FIRST_ID = Long.MAX_VALUE - (1L << 48);
+    private static final long FIRST_ID = ZooKeeperSessions.FIRST_READ_ONLY_ID;
 
     private ReadOnlySessions() {}
 
@@ -45,7 +45,10 @@ final class ReadOnlySessions {
         if (state.session(session) == null && session.value() > applied.value() && session.value() < FIRST_ID) {
             return Refused.of(applied, ErrorCode.PEER_BEHIND, "the session is newer than this peer's state");
         }
-        byte[] keys = SessionKeys.keysForAttach(connect.password(), from.identities(), state.semanticsVersion());
+        byte[] keys = ZooKeeperSessions.keyFor(session, connect.password());
+        if (keys == null) {
+            keys = SessionKeys.keysForAttach(connect.password(), from.identities(), state.semanticsVersion());
+        }
         if (!state.mayAttach(session, keys)) {
             return Refusals.sessionExpired(applied, session);
         }

@@ -108,9 +108,13 @@ public final class WriteProcessor implements ReplicaProcessor {
             enqueue(caller, null, 0, true, body, freshPassword, (Verdict.Cost) verdict);
         } else {
             byte[] keys = SessionKeys.keysForAttach(password, caller.identities(), versions.needed());
-            Transaction.Body body = new Transaction.AttachSession(session, keys);
-            enqueue(caller, null, 0, true, body, password, Verdict.Cost.NONE);
+            attach(caller, session, password, keys);
         }
+    }
+
+    /** Submits the attachment of a session, which succeeds if one of the keys is the session's. */
+    public void attach(Caller caller, SessionId session, byte[] password, byte[] keys) {
+        enqueue(caller, null, 0, true, new Transaction.AttachSession(session, keys), password, Verdict.Cost.NONE);
     }
 
     public void close(Caller caller, WriteStamp stamp, Attachment attachment) {

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.migration.zoocfg;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.znode.IdentityFormat;
 import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.ConfigText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class ConvertedConfig {
     /** Each key's value, as the YAML text that follows the colon. */
     private final Map<ConfigKey<?>, String> values = new HashMap<>();
+
+    /** The literal values that a peer would accept. */
+    final ConfigText literals = new ConfigText();
 
     private final List<String> notes = new ArrayList<>();
     private final List<String> refusals = new ArrayList<>();
@@ -35,6 +39,8 @@ final class ConvertedConfig {
         String text = value.toString();
         if (!accepts(key, text)) {
             refuse(key.name(), "\"" + text + "\" is not allowed; use " + key.allowed());
+        } else {
+            literals.set(key, text);
         }
         // Escape text that a peer would expand as a variable. ${NAME} is escaped by doubling the $. $NAME at the start
         // of a path segment has no escape syntax, so its $ is written as the default value of a variable.
@@ -84,6 +90,10 @@ final class ConvertedConfig {
 
     void note(String text) {
         notes.add("# " + TerminalOutput.escape(text.replaceAll("\\R", " ")));
+    }
+
+    List<String> refusals() {
+        return refusals;
     }
 
     void refuse(String subject, String why) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.migration.zoocfg;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -10,6 +11,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,17 @@ final class EnsembleConversion {
     boolean hasPeerPort() {
         return servers.size()
                 > (source.choice("standaloneEnabled", "true", "false").equals("true") ? 1 : 0);
+    }
+
+    /** The ids of all servers; empty for a standalone server. */
+    Set<PeerId> ids() {
+        return hasPeerPort()
+                ? servers.stream().map(server -> new PeerId(server.id())).collect(Collectors.toCollection(TreeSet::new))
+                : Set.of();
+    }
+
+    boolean isObserver() {
+        return own != null && own.observer();
     }
 
     void convert() {

@@ -89,16 +89,28 @@ public final class ZooCfg {
      * into a peer's configuration file.
      */
     private static void sessions(SourceSettings source, ConvertedConfig target) {
-        int tick = source.number("tickTime", TICK_DEFAULT);
-        if (tick == 0 || tick > Integer.MAX_VALUE / SESSION_TICKS_MAX) {
-            throw source.invalid("tickTime", "1 to " + Integer.MAX_VALUE / SESSION_TICKS_MAX);
-        }
-        int least = source.number("minSessionTimeout", SESSION_TICKS_MIN * tick);
-        int most = source.number("maxSessionTimeout", SESSION_TICKS_MAX * tick);
+        int least = timeoutMin(source);
+        int most = timeoutMax(source);
         target.note(
                 "session timeouts were " + least + " to " + most + " ms",
                 "once the ensemble is up, run "
                         + target.command(
                                 "settings sessionTimeoutMillisMin=" + least + " sessionTimeoutMillisMax=" + most));
+    }
+
+    static int timeoutMin(SourceSettings source) {
+        return source.number("minSessionTimeout", SESSION_TICKS_MIN * tick(source));
+    }
+
+    static int timeoutMax(SourceSettings source) {
+        return source.number("maxSessionTimeout", SESSION_TICKS_MAX * tick(source));
+    }
+
+    private static int tick(SourceSettings source) {
+        int tick = source.number("tickTime", TICK_DEFAULT);
+        if (tick == 0 || tick > Integer.MAX_VALUE / SESSION_TICKS_MAX) {
+            throw source.invalid("tickTime", "1 to " + Integer.MAX_VALUE / SESSION_TICKS_MAX);
+        }
+        return tick;
     }
 }

@@ -149,9 +149,16 @@ final class ZooKeeperFloods {
 
     private static List<Flood> words() {
         List<Flood> rows = new ArrayList<>();
-        for (String word :
-                List.of("ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "wchs", "dirs", "wchp")) {
-            rows.add(Flood.of(Flood.Port.WORDS, word, "many connections", !word.equals("wchp"), s -> new byte[0])
+        for (String word : List.of(
+                "ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "wchs", "dirs", "dump", "wchc", "wchp",
+                "srst", "crst", "stmk")) {
+            // The flooded peer has ACLs, so it lists no paths.
+            rows.add(Flood.of(
+                            Flood.Port.WORDS,
+                            word,
+                            "many connections",
+                            !word.matches("dump|wchc|wchp|stmk"),
+                            s -> new byte[0])
                     .on(200)
                     .times(1));
         }

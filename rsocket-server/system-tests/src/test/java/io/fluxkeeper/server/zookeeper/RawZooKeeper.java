@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /** A low-level ZooKeeper protocol client that gives a test full control over sending and receiving. */
-final class RawZooKeeper implements AutoCloseable {
+public final class RawZooKeeper implements AutoCloseable {
     static final int TIMEOUT_MILLIS = 20_000;
     private static final int CONNECT_REPLY_BYTES = 37;
 
@@ -23,7 +23,7 @@ final class RawZooKeeper implements AutoCloseable {
     final Socket socket;
     private final DataInputStream in;
 
-    RawZooKeeper(String address) throws IOException {
+    public RawZooKeeper(String address) throws IOException {
         String[] hostAndPort = address.split(":");
         socket = new Socket(hostAndPort[0], Integer.parseInt(hostAndPort[1]));
         socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -53,7 +53,7 @@ final class RawZooKeeper implements AutoCloseable {
     }
 
     /** @return the session's timeout; 0 for none */
-    int connect(int timeoutMillis) throws IOException {
+    public int connect(int timeoutMillis) throws IOException {
         askForSession(timeoutMillis);
         if (in.readInt() != CONNECT_REPLY_BYTES) {
             throw new IOException("no answer to a connect request");
@@ -123,7 +123,7 @@ final class RawZooKeeper implements AutoCloseable {
      *
      * @param closes whether the client half-closes the connection before reading
      */
-    static String word(String address, String word, boolean closes) throws IOException {
+    public static String word(String address, String word, boolean closes) throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             if (closes) {

@@ -8,9 +8,11 @@ import io.fluxkeeper.samples.systems.NumberFeed;
 import io.fluxkeeper.samples.systems.Peers;
 import io.fluxkeeper.samples.systems.Story;
 import io.fluxkeeper.samples.systems.Subtree;
+import io.fluxkeeper.samples.systems.ZooKeeperWithStandby;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,7 +40,23 @@ public final class HBaseSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("hbase", RUN_TIMEOUT, HBaseSample::run);
+        Story.tell(
+                "hbase",
+                RUN_TIMEOUT,
+                List.of(args).contains(ZooKeeperWithStandby.FLAG) ? HBaseSample::takeOver : HBaseSample::run);
+    }
+
+    private static void takeOver(Story story) throws Exception {
+        Path jars = Distribution.jarsOf(HBaseSample.class);
+        try (ZooKeeperWithStandby site = new ZooKeeperWithStandby(story, jars);
+                Servers unused = Servers.start(jars, site.connectString());
+                Numbers numbers = Numbers.create(site.connectString());
+                NumberFeed feed = NumberFeed.into(numbers::put)) {
+            site.takeOver(3); // the master and two region servers
+            int count = feed.stop();
+            check(numbers.scan().size() == count, "some of the %d acknowledged rows are missing", count);
+            story.say("HBase has kept its master, its region servers and all %d rows.", count);
+        }
     }
 
     private static void run(Story story) throws Exception {

@@ -6,6 +6,7 @@ import static io.fluxkeeper.samples.systems.Story.check;
 import io.fluxkeeper.samples.systems.Distribution;
 import io.fluxkeeper.samples.systems.Peers;
 import io.fluxkeeper.samples.systems.Story;
+import io.fluxkeeper.samples.systems.ZooKeeperWithStandby;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,20 @@ public final class HdfsSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("hdfs", RUN_TIMEOUT, HdfsSample::run);
+        Story.tell(
+                "hdfs",
+                RUN_TIMEOUT,
+                List.of(args).contains(ZooKeeperWithStandby.FLAG) ? HdfsSample::takeOver : HdfsSample::run);
+    }
+
+    private static void takeOver(Story story) throws Exception {
+        Path jars = Distribution.jarsOf(HdfsSample.class);
+        try (ZooKeeperWithStandby site = new ZooKeeperWithStandby(story, jars);
+                Hdfs hdfs = Hdfs.start(jars, site.connectString())) {
+            site.takeOver(1);
+            hdfs.shell("-mkdir", "/after");
+            story.say("HDFS has kept its active NameNode, which has created a directory.");
+        }
     }
 
     private static void run(Story story) throws Exception {

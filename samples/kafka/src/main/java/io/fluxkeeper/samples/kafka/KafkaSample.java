@@ -6,6 +6,7 @@ import static io.fluxkeeper.samples.systems.Story.check;
 import io.fluxkeeper.samples.systems.Distribution;
 import io.fluxkeeper.samples.systems.Peers;
 import io.fluxkeeper.samples.systems.Story;
+import io.fluxkeeper.samples.systems.ZooKeeperWithStandby;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,24 @@ public final class KafkaSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("kafka", RUN_TIMEOUT, KafkaSample::run);
+        Story.tell(
+                "kafka",
+                RUN_TIMEOUT,
+                List.of(args).contains(ZooKeeperWithStandby.FLAG) ? KafkaSample::takeOver : KafkaSample::run);
+    }
+
+    private static void takeOver(Story story) throws Exception {
+        Path jars = Distribution.jarsOf(KafkaSample.class);
+        try (ZooKeeperWithStandby site = new ZooKeeperWithStandby(story, jars);
+                Brokers brokers = Brokers.start(jars, site.connectString() + ROOT);
+                Admin admin =
+                        Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, brokers.bootstrapServers()))) {
+            site.takeOver(Brokers.COUNT + 1);
+            admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) Brokers.COUNT)))
+                    .all()
+                    .get();
+            story.say("Kafka has kept its controller, which has created a topic.");
+        }
     }
 
     private static void run(Story story) throws Exception {

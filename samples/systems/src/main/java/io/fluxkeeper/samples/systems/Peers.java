@@ -23,7 +23,7 @@ public final class Peers implements AutoCloseable {
      * The peers' JVM options. The optimising compiler is disabled, because short-lived processes start faster without
      * it.
      */
-    private static final List<String> JVM_OPTIONS = List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    static final List<String> JVM_OPTIONS = List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -31,7 +31,7 @@ public final class Peers implements AutoCloseable {
      * The time allowed for a leader election. An election delays session expiry, because the new leader restarts every
      * session's timeout.
      */
-    private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
+    static final Duration ELECTION_TIME = Duration.ofSeconds(5);
 
     private final Story story;
     private final LocalEnsemble ensemble;
@@ -107,7 +107,7 @@ public final class Peers implements AutoCloseable {
                 .retryWhen(Retry.fixedDelay(TIMEOUT.dividedBy(POLL_INTERVAL), POLL_INTERVAL)));
     }
 
-    private static <T> T value(Mono<T> mono) {
+    static <T> T value(Mono<T> mono) {
         T value = mono.block(TIMEOUT);
         if (value == null) {
             throw new IllegalStateException("the Fluxkeeper request completed without a result");

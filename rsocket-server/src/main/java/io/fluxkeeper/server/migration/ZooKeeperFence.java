@@ -1,0 +1,71 @@
+package io.fluxkeeper.server.migration;
+
+import io.fluxkeeper.core.journal.DiskFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file that keeps a ZooKeeper server from starting. It has the name of the newest possible transaction log, so
+ * ZooKeeper must read it, and fails on its header. No file of ZooKeeper's is changed.
+ *
+ * @param logDir ZooKeeper's dataLogDir
+ */
+public record ZooKeeperFence(Path logDir) {
+    static final String NAME = "log.7fffffffffffffff";
+
+    private static final String TEXT =
+            "Fluxkeeper keeps ZooKeeper from starting with this file. Deleting it can lose writes; see the manual.\n";
+
+    /** How far the take-over has come on this machine. It is the file's last line. */
+    public enum Stage {
+        FENCED,
+        /** This server's files have ZooKeeper's last state. */
+        SOURCE,
+        /** The peer has served, so ZooKeeper's data is outdated. */
+        COMPLETE
+    }
+
+    private Path directory() {
+        return logDir.resolve(ZooKeeperData.INNER);
+    }
+
+    public Path file() {
+        return directory().resolve(NAME);
+    }
+
+    public boolean isWritable() {
+        return Files.isWritable(directory());
+    }
+
+    /** Whether the directory has transaction logs, from which ZooKeeper could start without the fence. */
+    public boolean hasLogs() throws IOException {
+        return !ZooKeeperData.files(directory(), ZooKeeperData.LOG).isEmpty();
+    }
+
+    /** Returns null if there is no fence. */
+    public @Nullable Stage stage() throws IOException {
+        if (Files.notExists(file())) {
+            return null;
+        }
+        String text = Files.readString(file(), StandardCharsets.ISO_8859_1).strip();
+        return Stream.of(Stage.values())
+                .filter(stage -> text.endsWith(stage.name()))
+                .findFirst()
+                .orElseThrow(() -> new IOException(file() + " is damaged"));
+    }
+
+    /** Creates or replaces the file, atomically and durably. */
+    public void write(Stage stage) throws IOException {
+        Path unfinished = directory().resolve("fluxkeeper.unfinished");
+        Files.deleteIfExists(unfinished);
+        Files.writeString(unfinished, TEXT + stage + "\n", StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        Files.move(unfinished, file(), StandardCopyOption.ATOMIC_MOVE);
+        new DiskFiles(directory()).syncDirectory();
+    }
+}

@@ -1,0 +1,170 @@
+package io.fluxkeeper.server.migration.zoocfg;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.session.SettingDefinition;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.ConfigText;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of the ZooKeeper server that a peer replaces.
+ *
+ * @param servers the ids of all servers; empty for a standalone server
+ * @param converted the ports and access rules, as a peer's keys
+ * @param settings the ensemble settings that keep ZooKeeper's behaviour
+ * @param warnings the differences that clients may notice
+ * @param refusals the rules that a peer cannot enforce
+ */
+public record ZooKeeperSetup(
+        Path dataDir,
+        Path logDir,
+        Set<PeerId> servers,
+        boolean observer,
+        ConfigText converted,
+        Map<String, Long> settings,
+        List<String> warnings,
+        List<String> refusals) {
+
+    /** Reads a zoo.cfg and, if they can be understood, the start scripts beside it. */
+    public static ZooKeeperSetup read(Path file, PeerId id) throws IOException {
+        List<String> warnings = new ArrayList<>();
+        try {
+            return of(new SourceSettings(file, Map.of(), ServerOptions.scriptsOf(file)), id, warnings);
+        } catch (IOException | IllegalArgumentException unclear) {
+            warnings.add(
+                    "ZooKeeper's start scripts cannot be evaluated; compare its -D options with the peer's configuration");
+        }
+        try {
+            return of(new SourceSettings(file, Map.of(), List.of()), id, warnings);
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException(file + ": " + invalid.getMessage(), invalid);
+        }
+    }
+
+    private static ZooKeeperSetup of(SourceSettings source, PeerId id, List<String> warnings) throws IOException {
+        Path data = Path.of(source.text("dataDir", ""));
+        Path logs = Path.of(source.text("dataLogDir", data.toString()));
+        if (!data.isAbsolute() || !logs.isAbsolute()) {
+            throw new IllegalArgumentException("dataDir and dataLogDir must be absolute paths");
+        }
+        ConvertedConfig target = new ConvertedConfig();
+        new TlsConversion(source, target).convertClients();
+        new AccessConversion(source, target).convert();
+        EnsembleConversion ensemble = new EnsembleConversion(source, target, id.value());
+        new PortConversion(source, target).convert(ensemble.clientAddress());
+        Map<String, Long> settings = settings(source);
+        if (source.flag("localSessionsEnabled")) {
+            warnings.add("local sessions are in no log, and will expire; they own no ephemeral znodes");
+        }
+
+        return new ZooKeeperSetup(
+                data,
+                logs,
+                ensemble.ids(),
+                ensemble.isObserver(),
+                target.literals,
+                settings,
+                warnings,
+                target.refusals());
+    }
+
+    private static Map<String, Long> settings(SourceSettings source) {
+        return Map.ofEntries(
+                withinRange("sessionTimeoutMillisMin", ZooCfg.timeoutMin(source)),
+                withinRange("sessionTimeoutMillisMax", ZooCfg.timeoutMax(source)),
+                withinRange(
+                        SettingDefinition.ENFORCE_ACLS,
+                        source.text("skipACL", "no").equals("yes") ? 0 : 1));
+    }
+
+    private static Map.Entry<String, Long> withinRange(String name, long value) {
+        SettingDefinition setting = Objects.requireNonNull(SettingDefinition.named(name));
+        return Map.entry(name, Math.max(setting.min(), Math.min(setting.max(), value)));
+    }
+
+    public @Nullable HostPort plainAddress() {
+        return address(ConfigKey.ZOOKEEPER_ADDRESS, ConfigKey.ZOOKEEPER_PORT);
+    }
+
+    private @Nullable HostPort secureAddress() {
+        return address(ConfigKey.ZOOKEEPER_SECURE_ADDRESS, ConfigKey.ZOOKEEPER_SECURE_PORT);
+    }
+
+    public List<HostPort> clientAddresses() {
+        return Stream.of(plainAddress(), secureAddress())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private @Nullable HostPort address(ConfigKey<String> host, ConfigKey<Integer> port) {
+        return converted
+                .find(host)
+                .map(name -> new HostPort(name, converted.get(port)))
+                .orElse(null);
+    }
+
+    /** @throws IOException unless the peer has this server's id and addresses, and admits no more clients */
+    public void requireReplaceableBy(ServerConfig peer) throws IOException {
+        if (!refusals.isEmpty()) {
+            throw new IOException(String.join(". ", refusals));
+        }
+        require(
+                servers.isEmpty()
+                        ? peer.isAlone()
+                        : servers.equals(peer.ensemble().keySet()),
+                "the ensemble must have one peer for each ZooKeeper server, with the same id");
+        Path myid = dataDir.resolve("myid");
+        require(
+                servers.isEmpty()
+                        || Files.readString(myid)
+                                .strip()
+                                .matches("0*" + peer.id().value()),
+                "id must be the number in " + myid);
+        TlsSettings tls = peer.tls();
+        require(!clientAddresses().isEmpty(), "ZooKeeper must have a fixed client port");
+        requireSame("zookeeper.clientPort", plainAddress(), peer.zooKeeper());
+        requireSame(
+                "zookeeper.secureClientPort",
+                secureAddress(),
+                tls == null ? null : tls.zooKeeper().securePort());
+        Set<String> schemes = converted.find(ConfigKey.REQUIRED).orElse(Set.of());
+        require(
+                schemes.isEmpty() || !peer.access().required().isEmpty(),
+                "access.required must be set, because ZooKeeper requires " + schemes);
+        require(
+                !converted.has(ConfigKey.JAAS) || peer.sasl() != null,
+                "access.jaas must be set, because ZooKeeper uses SASL");
+        require(
+                !converted.get(ConfigKey.TLS_CLIENT_CERTIFICATES)
+                        || tls == null
+                        || tls.certificatesRequired()
+                        || secureAddress() == null,
+                ConfigKey.TLS_CLIENT_CERTIFICATES.name() + " must be required, as in ZooKeeper");
+    }
+
+    private static void requireSame(String key, @Nullable HostPort theirs, @Nullable HostPort ours) throws IOException {
+        require(
+                Objects.equals(theirs, ours),
+                key + " and its address must be as in ZooKeeper: " + Objects.toString(theirs, "off") + ", not "
+                        + Objects.toString(ours, "off"));
+    }
+
+    private static void require(boolean condition, String rule) throws IOException {
+        if (!condition) {
+            throw new IOException(
+                    rule + "; `fluxkeeper server import-zookeeper zoo.cfg` prints a matching configuration");
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.fluxkeeper.server.takeover;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.server.StartException;
+import io.fluxkeeper.server.config.ConfigException;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.ConfigText;
+import io.fluxkeeper.server.config.SaslSettings;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.migration.ZooKeeperFence;
+import io.fluxkeeper.server.migration.ZooKeeperFence.Stage;
+import io.fluxkeeper.server.migration.zoocfg.ZooKeeperSetup;
+import io.fluxkeeper.server.takeover.Report.Phase;
+import io.fluxkeeper.server.tool.Tools;
+import io.fluxkeeper.server.zookeeper.sasl.SaslService;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
+
+/** The flag {@code --take-over}: delays a peer's start until it can replace the ZooKeeper server beside it. */
+public final class TakeOver {
+    private static final Logger LOG = LoggerFactory.getLogger(TakeOver.class);
+
+    /** The smallest ensemble that has a quorum without one of its peers. */
+    private static final int REJOIN_PEERS_MIN = 3;
+
+    @Option(
+            names = "--take-over",
+            paramLabel = "ZOO.CFG",
+            description =
+                    "Follow the ZooKeeper server on this machine, and replace it with its sessions when all ZooKeeper servers have stopped.")
+    private @Nullable Path zooCfg;
+
+    @Option(
+            names = "--take-over-ports",
+            paramLabel = "PORT",
+            split = ",",
+            description =
+                    "The ports at which the peers coordinate a take-over, in the order of their ids; default 7700 + id.")
+    private List<Integer> ports = new ArrayList<>();
+
+    /** The fence to mark when the peer serves; null if no take-over is in progress. */
+    private @Nullable ZooKeeperFence pending;
+
+    /** Tells the other peers that the state is installed here; null on those peers. */
+    private @Nullable ReportExchange exchange;
+
+    /**
+     * Blocks until the peer may start, and returns its configuration.
+     *
+     * @param warmUp loads the peer's code; called only if the peer has to wait for ZooKeeper
+     * @throws StartException if this peer cannot take over
+     */
+    public ServerConfig await(ServerConfig config, ConfigText text, Runnable warmUp) {
+        Path file = zooCfg;
+        Staging staging = new Staging(config);
+        try {
+            staging.finishCommit();
+            if (file == null) {
+                return config;
+            }
+            if (staging.hasPeerData()) {
+                resume(config, file);
+                return config;
+            }
+            ZooKeeperSetup setup = ZooKeeperSetup.read(file, config.id());
+            if (new ZooKeeperFence(setup.logDir()).stage() == Stage.COMPLETE) {
+                return rejoining(config, text);
+            }
+            standBy(config, file, setup, warmUp);
+            return config;
+        } catch (IOException failure) {
+            throw new StartException("cannot take over: " + Tools.describe(failure), failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new StartException("interrupted while waiting to take over", interrupted);
+        }
+    }
+
+    private void standBy(ServerConfig config, Path file, ZooKeeperSetup setup, Runnable warmUp)
+            throws IOException, InterruptedException {
+        setup.requireReplaceableBy(config);
+        if (config.acceptLoss() || !config.found().equals(config.ensemble().keySet())) {
+            throw new ConfigException("--take-over needs all peers; remove --found and --accept-loss");
+        }
+        SaslSettings sasl = config.sasl();
+        if (sasl != null) {
+            SaslService unused = SaslService.of(sasl); // an unusable file must fail while ZooKeeper still runs
+        }
+        ZooKeeperFence fence = new ZooKeeperFence(setup.logDir());
+        try (StatusPort status = new StatusPort(config)) {
+            ReportExchange reports = new ReportExchange(config, ports);
+
+            if (fence.stage() == null) {
+                warmUp.run();
+            }
+            boolean source = new Standby(config, file, setup, reports, status).run();
+            fence.write(source ? Stage.SOURCE : Stage.FENCED);
+            if (source) {
+                new Staging(config).commit();
+                exchange = reports;
+                reports.publish(Report.of(config.id(), Phase.INSTALLED));
+            } else {
+                new Staging(config).discard();
+                reports.close();
+            }
+        }
+        pending = fence;
+        LOG.info("ZooKeeper's last state is installed. Starting the peer");
+    }
+
+    /** Handles the flag on a peer that has data: the take-over was interrupted near its end, or is long over. */
+    private void resume(ServerConfig config, Path file) {
+        ZooKeeperFence fence;
+        Stage stage;
+        try {
+            fence = new ZooKeeperFence(ZooKeeperSetup.read(file, config.id()).logDir());
+            stage = fence.stage();
+            if (stage == null && fence.hasLogs()) {
+                throw new StartException(
+                        "cannot take over: " + config.data()
+                                + " already has data, but ZooKeeper is not fenced, so its data may be newer. To take over, empty the data directory. To serve the peer's data, remove --take-over");
+            }
+        } catch (IOException removed) {
+            LOG.info(
+                    "Ignoring --take-over: this peer has data, and ZooKeeper's files cannot be read ({})",
+                    Tools.describe(removed));
+            return;
+        }
+        pending = stage == null || stage == Stage.COMPLETE ? null : fence;
+        if (stage == Stage.SOURCE) {
+            exchange = new ReportExchange(config, ports);
+            exchange.publish(Report.of(config.id(), Phase.INSTALLED));
+        }
+    }
+
+    /** A peer that lost its disk after the take-over may join the others, but must not bootstrap an empty ensemble. */
+    private static ServerConfig rejoining(ServerConfig config, ConfigText text) throws IOException {
+        String reason =
+                "the take-over is complete, so ZooKeeper's data is outdated, but " + config.data() + " is empty";
+        if (config.ensemble().size() < REJOIN_PEERS_MIN) {
+            throw new IOException(reason + "; restore a backup, or remove --take-over");
+        }
+        LOG.warn("Waiting for the other peers' data: {}", reason);
+        ConfigText founders = new ConfigText();
+        founders.set(
+                ConfigKey.FOUND,
+                config.ensemble().keySet().stream()
+                        .filter(peer -> !peer.equals(config.id()))
+                        .map(PeerId::toString)
+                        .collect(Collectors.joining(",")));
+        return ServerConfig.of(text.overlaidBy(founders));
+    }
+
+    /** Whether ZooKeeper has stopped and its clients are waiting for this peer. */
+    public boolean isInProgress() {
+        return pending != null;
+    }
+
+    /** Call when the peer serves. All peers have then left the standby, because the bootstrap needs them all. Blocks. */
+    public void complete() {
+        if (exchange != null) {
+            exchange.close();
+        }
+        if (pending != null) {
+            try {
+                pending.write(Stage.COMPLETE);
+                LOG.info(
+                        "The take-over is complete. Disable ZooKeeper's service; {} keeps it from starting",
+                        pending.file());
+            } catch (IOException failure) {
+                LOG.warn(
+                        "The take-over is complete, but that cannot be recorded; remove --take-over: {}",
+                        Tools.describe(failure));
+            }
+        }
+    }
+}

@@ -1,0 +1,294 @@
+package io.fluxkeeper.server.zookeeper.compared;
+
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.fluxkeeper.core.process.Launcher;
+import io.fluxkeeper.server.zookeeper.compared.SecureClients.Credentials;
+import io.fluxkeeper.server.zookeeper.compared.TakeOverSite.Port;
+import java.io.File;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryForever;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The long runs of a take-over: a large tree, killed processes, an older ZooKeeper, and a secured one. */
+@Timeout(value = 1800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class TakingOver {
+    private static final int ZNODES = Integer.getInteger("takeover.znodes", 100_000);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(Long.getLong("takeover.pauseSeconds", 5));
+    private static final int SESSION_MILLIS = 100_000;
+    private static final int BATCH = 1_000;
+
+    /** The moment at which a round kills a peer, by the first line that any peer logs. */
+    private static final List<String> STEPS = List.of(
+            TakeOverSite.READY,
+            "Take-over: taking over",
+            "Converting it",
+            "Starting the peer",
+            ": clients at ",
+            TakeOverSite.COMPLETE);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 1})
+    void writesPauseBrieflyWithALargeTree(int servers) throws Exception {
+        List<TakeOverWriter> writers = new ArrayList<>();
+        try (TakeOverSite site = new TakeOverSite(
+                directory, IntStream.rangeClosed(1, servers).boxed().toArray(Integer[]::new))) {
+            site.heap = (384 + ZNODES / 600) + "m";
+            site.peerOptions.clear();
+            site.startZooKeepers();
+            fill(site);
+            for (int i = 0; i < 4; i++) {
+                writers.add(new TakeOverWriter(site.connect((int) PAUSE_MAX.toMillis() + 13_000)));
+            }
+            site.startPeers();
+            for (TakeOverWriter writer : writers) {
+                writer.awaitProgress();
+                writer.longestPause();
+            }
+            System.out.println(Instant.now() + " " + site.peer(1).awaitLine(line -> line.contains(TakeOverSite.READY)));
+
+            site.stopZooKeepers();
+            site.awaitTakeOver();
+            for (TakeOverWriter writer : writers) {
+                writer.assertNothingLost();
+            }
+            List<Duration> pauses =
+                    writers.stream().map(TakeOverWriter::longestPause).toList();
+            System.out.printf(
+                    "%d servers, %d znodes: writes paused for %s at a load average of %.1f%n",
+                    servers,
+                    ZNODES,
+                    pauses,
+                    ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+            try (ZooKeeper client = site.connect(SESSION_MILLIS)) {
+                assertThat(client.getAllChildrenNumber("/tree")).isEqualTo(ZNODES);
+            }
+            assertThat(Collections.max(pauses)).isLessThanOrEqualTo(PAUSE_MAX);
+        } finally {
+            for (TakeOverWriter writer : writers) {
+                writer.close();
+            }
+        }
+    }
+
+    private static void fill(TakeOverSite site) throws Exception {
+        try (ZooKeeper client = site.connect(SESSION_MILLIS)) {
+            client.create("/tree", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            for (int batch = 0; batch < ZNODES / BATCH; batch++) {
+                String parent = "/tree/" + batch;
+                client.multi(IntStream.range(0, BATCH)
+                        .mapToObj(i -> Op.create(
+                                i == 0 ? parent : parent + "/znode-" + i,
+                                new byte[100],
+                                OPEN_ACL_UNSAFE,
+                                CreateMode.PERSISTENT))
+                        .toList());
+            }
+        }
+    }
+
+    static IntStream seeds() {
+        int first = Integer.getInteger("takeover.seed", 0);
+        return IntStream.range(first, first + Integer.getInteger("takeover.rounds", 2 * STEPS.size()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void killedProcessesLeaveOneServiceWithEveryWrite(int seed) throws Exception {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        String step = STEPS.get(seed % STEPS.size());
+        try (TakeOverSite site = new TakeOverSite(directory, 1, 2, 3)) {
+            site.consensus = random.nextBoolean() ? "zab" : "multi-paxos";
+            site.zooKeeperOptions.addAll(List.of(
+                    "-Dzookeeper.snapCount=300",
+                    "-Dzookeeper.preAllocSize=64",
+                    "-Dzookeeper.forceSnapshotSync=" + random.nextBoolean()));
+            site.startZooKeepers();
+            try (TakeOverWriter writer = new TakeOverWriter(site.connect(SESSION_MILLIS))) {
+                site.startPeers();
+                int leader = site.leader();
+                site.killZooKeeper(leader);
+                writer.awaitProgress();
+                if (random.nextBoolean()) {
+                    site.startZooKeeper(leader);
+                    site.awaitServing();
+                    site.killZooKeeper(site.leader());
+                }
+                site.ids.forEach(id -> assertThat(site.fence(id)).doesNotExist());
+                CompletableFuture<Void> stopping = CompletableFuture.runAsync(
+                        site::stopZooKeepers,
+                        CompletableFuture.delayedExecutor(random.nextInt(500), TimeUnit.MILLISECONDS));
+                int first = await().atMost(TakeOverSite.PATIENCE)
+                        .pollInterval(Duration.ofMillis(2))
+                        .until(
+                                () -> site.ids.stream()
+                                        .filter(id -> site.peer(id).output().contains(step))
+                                        .findFirst(),
+                                Optional::isPresent)
+                        .orElseThrow();
+                int victim = seed / STEPS.size() % 2 == 0 ? first : first % 3 + 1;
+                site.peer(victim).kill();
+                stopping.join();
+
+                boolean back = STEPS.indexOf(step) < STEPS.indexOf("Starting the peer") && random.nextInt(3) == 0;
+                System.out.printf(
+                        "seed %d, %s: peer %d killed at '%s'; going back: %s%n",
+                        seed, site.consensus, victim, step, back);
+                if (back) {
+                    site.goBack();
+                } else {
+                    site.startPeer(victim);
+                    site.awaitTakeOver();
+                    site.ids.forEach(id -> assertThat(site.fence(id)).exists());
+                }
+                writer.assertNothingLost();
+            }
+        }
+    }
+
+    @Test
+    void aCuratorLockSurvivesARollingRestartAndATakeOverFromVersion36() throws Exception {
+        List<CuratorFramework> clients = new ArrayList<>();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (TakeOverSite site = new TakeOverSite(directory, 1, 2, 3)) {
+            String older = "system-tests/target/older-clients/zookeeper-";
+            site.zooKeeperClassPath =
+                    String.join(File.pathSeparator, older + "3.6.3.jar", older + "jute-3.6.3.jar", Launcher.CLASS_PATH);
+            site.zooKeeperOptions.add("-Dzookeeper.jmx.log4j.disable=true");
+            site.startZooKeepers();
+            assertThat(site.word(1, "srvr")).contains("3.6.3");
+            List<Integer> holders = new CopyOnWriteArrayList<>();
+            CountDownLatch release = new CountDownLatch(1);
+            try (ZooKeeper observer = site.connect(SESSION_MILLIS);
+                    TakeOverWriter writer = new TakeOverWriter(observer)) {
+                observer.create("/lock", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                for (int number : List.of(1, 2, 3, 4)) {
+                    CuratorFramework curator =
+                            CuratorFrameworkFactory.newClient(site.addresses(Port.PLAIN), new RetryForever(100));
+                    clients.add(curator);
+                    curator.start();
+                    Future<?> unused = threads.submit(() -> {
+                        InterProcessMutex lock = new InterProcessMutex(curator, "/lock");
+                        lock.acquire();
+                        holders.add(number);
+                        release.await();
+                        lock.release();
+                        return null;
+                    });
+                    await().atMost(TakeOverSite.PATIENCE)
+                            .until(() -> observer.getChildren("/lock", false).size() == number);
+                }
+                List<String> line = observer.getChildren("/lock", false);
+                site.startPeers();
+                for (int id : site.ids) {
+                    site.killZooKeeper(id);
+                    site.startZooKeeper(id);
+                    site.awaitServing();
+                    writer.awaitProgress();
+                }
+
+                site.stopZooKeepers();
+                site.awaitTakeOver();
+                writer.assertNothingLost();
+                for (CuratorFramework curator : clients) {
+                    assertThat(curator.getChildren().forPath("/lock")).hasSameElementsAs(line);
+                }
+                assertThat(holders).containsExactly(1);
+                release.countDown();
+                await().atMost(TakeOverSite.PATIENCE)
+                        .untilAsserted(() -> assertThat(holders).containsExactly(1, 2, 3, 4));
+            }
+            site.peer(1).kill();
+            TakeOverIT.assertFenced(site, 1);
+        } finally {
+            threads.shutdownNow();
+            clients.forEach(CuratorFramework::close);
+        }
+    }
+
+    @Test
+    void saslAndTlsKeepTheirSessionsAndTheirRefusals() throws Exception {
+        try (SecureClients clients = new SecureClients(directory);
+                TakeOverSite site = new TakeOverSite(directory, 1, 2, 3)) {
+            site.zooKeeperOptions.addAll(clients.jvmOptions());
+            for (int id : site.ids) {
+                site.configure(
+                        id,
+                        "secureClientPort=" + site.port(Port.SECURE, id),
+                        "secureClientPortAddress=127.0.0.1",
+                        "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                        "ssl.clientAuth=need",
+                        "sslQuorum=true",
+                        "authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
+                        "sessionRequireClientSASLAuth=true");
+                for (String prefix : List.of("ssl.", "ssl.quorum.")) {
+                    site.configure(
+                            id,
+                            clients.stores(prefix, "server").entrySet().stream()
+                                    .map(Object::toString)
+                                    .toArray(String[]::new));
+                }
+            }
+            site.startZooKeepers();
+            int port = site.port(Port.SECURE, 1);
+            try (ZooKeeper client = clients.connect(port, new Credentials(true, "kafka", "Client"));
+                    TakeOverWriter writer = new TakeOverWriter(client)) {
+                client.create(
+                        "/secret",
+                        new byte[1],
+                        Arrays.asList(new ACL(31, new Id("sasl", "kafka"))),
+                        CreateMode.EPHEMERAL);
+                site.startPeers();
+                site.stopZooKeepers();
+                site.awaitTakeOver();
+                writer.assertNothingLost();
+                assertThat(client.getData("/secret", false, null)).hasSize(1);
+                assertThat(clients.read(port, new Credentials(true, "guest", "Guest"), "/secret"))
+                        .isEqualTo(KeeperException.Code.NOAUTH);
+                for (Credentials refused :
+                        List.of(new Credentials(true, "kafka", null), new Credentials(true, "foreign", "Client"))) {
+                    assertThat(clients.read(port, refused, "/")).isNotEqualTo(KeeperException.Code.OK);
+                }
+                assertThat(site.word(1, "conf")).contains("secureClientPort=" + port);
+            }
+        }
+    }
+}
