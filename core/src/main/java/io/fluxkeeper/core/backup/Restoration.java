@@ -121,9 +121,9 @@ public final class Restoration {
      * @param state a state of the newest semantics version, without a member list; it is read once, and not verified
      * @param timeMillis the time of the state's last transaction
      */
-    public void adopt(Source state, long timeMillis) throws IOException {
+    public StateMeta adopt(Source state, long timeMillis) throws IOException {
         requireEmpty();
-        write(state, SemanticsVersion.known(), timeMillis, List.of());
+        return write(state, SemanticsVersion.known(), timeMillis, List.of());
     }
 
     private void requireEmpty() throws IOException {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.migration;
 
+import io.fluxkeeper.core.tree.WriteAuthorizer;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -130,6 +131,13 @@ public final class ZooKeeperMirror {
         if (problem != null) {
             replay = null;
             throw new IOException(problem);
+        }
+        // Each server updates this znode on its own, which would make equal states differ.
+        ZooKeeperZnode config = tree.znodes.get(WriteAuthorizer.CONFIG);
+        if (config != null) {
+            config.mtime = 0;
+            config.mzxid = 0;
+            config.version = 0;
         }
         try {
             return new MirroredState(tree, new ZooKeeperConversion(tree, tree.sessions, settings));

@@ -16,7 +16,9 @@ record Agreement(Report own, List<Report> all) {
         FENCE,
         /** Write this server's state into the data directory, and start. */
         INSTALL,
-        /** Start with an empty data directory, and get the state from the peer that has installed it. */
+        /** Convert this server's state too, because it ends at the winner's zxid. That saves a snapshot transfer. */
+        PREPARE,
+        /** Start with the prepared state if it equals the installed one, and otherwise empty. */
         JOIN
     }
 
@@ -29,7 +31,17 @@ record Agreement(Report own, List<Report> all) {
         if (own.phase() == Phase.FENCED && !in(Phase.INSTALLED).isEmpty()) {
             return Step.JOIN;
         }
-        return in(Phase.FENCED).size() == all.size() && newest().equals(own) ? Step.INSTALL : Step.WAIT;
+        if (in(Phase.FENCED).size() < all.size() || own.zxid() != newest().zxid()) {
+            return Step.WAIT;
+        }
+        return newest().equals(own) ? Step.INSTALL : Step.PREPARE;
+    }
+
+    boolean isInstalled(Report state) {
+        return all.stream()
+                .anyMatch(report -> report.phase() == Phase.INSTALLED
+                        && report.zxid() == state.zxid()
+                        && report.digest() == state.digest());
     }
 
     /** Peers that start before ZooKeeper, as after a power cut, must not mistake that for the operator's signal. */

@@ -73,7 +73,7 @@ final class Readiness {
             writeAndLoad = trial(state);
             trialBytes = bytes;
         }
-        // The other peers write and load the state after the first one has.
+        // A peer whose server is behind writes and loads the state only after the winner has.
         long pause = conversion
                 .plus(writeAndLoad.multipliedBy(config.isAlone() ? 1 : 2))
                 .plus(RECONNECT_TIME)

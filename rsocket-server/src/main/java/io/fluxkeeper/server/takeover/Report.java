@@ -9,8 +9,9 @@ import java.util.Comparator;
  * @param armed whether the peer has been ready while its ZooKeeper server ran
  * @param epoch the epoch of the server's vote; {@link #NO_VOTE} for an observer
  * @param zxid the last zxid in the server's files; final from {@link Phase#FENCED} on
+ * @param digest the digest of the installed state; 0 if there is none, or it is unknown
  */
-record Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid) {
+record Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid, long digest) {
     static final long NO_VOTE = -1;
 
     /** The order of votes in ZooKeeper's FastLeaderElection. */
@@ -31,17 +32,25 @@ record Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid) {
         INSTALLED
     }
 
+    Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid) {
+        this(peer, phase, armed, epoch, zxid, 0);
+    }
+
+    Report installed(long stateDigest) {
+        return new Report(peer, Phase.INSTALLED, armed, epoch, zxid, stateDigest);
+    }
+
     static Report of(PeerId peer, Phase phase) {
         return new Report(peer, phase, false, NO_VOTE, 0);
     }
 
     String encode() {
-        return phase + " " + armed + " " + epoch + " " + zxid;
+        return phase + " " + armed + " " + epoch + " " + zxid + " " + digest;
     }
 
     static Report decode(PeerId peer, String line) {
         String[] fields = line.split(" ", -1);
-        if (fields.length != 4) {
+        if (fields.length != 5) {
             throw new IllegalArgumentException("its report is malformed");
         }
         return new Report(
@@ -49,6 +58,7 @@ record Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid) {
                 Phase.valueOf(fields[0]),
                 Boolean.parseBoolean(fields[1]),
                 Long.parseLong(fields[2]),
-                Long.parseLong(fields[3]));
+                Long.parseLong(fields[3]),
+                Long.parseLong(fields[4]));
     }
 }

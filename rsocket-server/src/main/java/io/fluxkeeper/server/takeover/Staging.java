@@ -20,10 +20,10 @@ record Staging(ServerConfig config) {
     private static final String UNFINISHED = "take-over.unfinished";
     private static final String FINISHED = "take-over.finished";
 
-    /** Writes the state, replacing an earlier attempt. */
-    void write(MirroredState state) throws IOException {
+    /** Writes the state, replacing an earlier attempt, and returns its digest. */
+    long write(MirroredState state) throws IOException {
         discard();
-        restoration().adopt(state, state.timeMillis());
+        return restoration().adopt(state, state.timeMillis()).digest();
     }
 
     /** Loads the written state as the peer would. */

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.migration.ZooKeeperFence;
 import io.fluxkeeper.server.migration.ZooKeeperMirror;
@@ -32,6 +33,7 @@ final class Standby {
     private final ZooKeeperMirror mirror;
     private final ZooKeeperProbe probe;
     private final Readiness readiness;
+    private final Staging staging;
     private final ReportExchange exchange;
     private final StatusPort status;
 
@@ -40,6 +42,9 @@ final class Standby {
 
     /** The report with the server's final vote; null unless the server is fenced. */
     private @Nullable Report vote;
+
+    /** Describes the state that this peer has converted beside the winner; null if there is none. */
+    private @Nullable Report prepared;
 
     private boolean armed;
     private long committed;
@@ -57,10 +62,12 @@ final class Standby {
         this.mirror = new ZooKeeperMirror(setup.dataDir(), setup.logDir());
         this.probe = new ZooKeeperProbe(setup);
         this.readiness = new Readiness(config);
+        this.staging = new Staging(config);
     }
 
-    /** Blocks until the operator has stopped ZooKeeper. Returns whether this peer has staged ZooKeeper's last state. */
+    /** Blocks until the operator has stopped ZooKeeper. Returns whether this peer has won the election. */
     boolean run() throws IOException, InterruptedException {
+        LOG.info("Take-over: loading ZooKeeper's files, and timing a trial conversion");
         try (probe) {
             while (true) {
                 try {
@@ -70,10 +77,12 @@ final class Standby {
                         case WAIT -> Thread.sleep(POLL_INTERVAL.toMillis());
                         case FENCE -> raiseFence();
                         case INSTALL -> {
-                            stage(agreement.own());
+                            install(agreement.own());
                             return true;
                         }
+                        case PREPARE -> prepare(agreement.own());
                         case JOIN -> {
+                            join(agreement);
                             return false;
                         }
                     }
@@ -87,6 +96,7 @@ final class Standby {
 
     private Report follow() throws IOException, InterruptedException {
         vote = null;
+        prepared = null;
         boolean running = probe.isRunning();
         if (summary == null || (running && readiness.isCheckDue())) {
             check();
@@ -155,13 +165,42 @@ final class Standby {
                 config.id(), Phase.FENCED, armed, setup.observer() ? Report.NO_VOTE : mirror.epoch(), mirror.zxid());
     }
 
-    private void stage(Report elected) throws IOException {
+    private void install(Report elected) throws IOException {
         LOG.info(
                 "This server has ZooKeeper's last state, at zxid 0x{}. Converting it",
                 Long.toHexString(elected.zxid()));
-        new Staging(config).write(Readiness.convertWhole(mirror, setup));
+        long digest = staging.write(Readiness.convertWhole(mirror, setup));
         if (fence.stage() == null || !readVote().equals(elected)) {
             throw new IOException("ZooKeeper's files changed during the conversion");
+        }
+        fence.write(ZooKeeperFence.Stage.SOURCE);
+        commit();
+        exchange.publish(elected.installed(digest));
+    }
+
+    private void prepare(Report own) throws IOException, InterruptedException {
+        if (prepared == null) {
+            prepared = own.installed(staging.write(Readiness.convertWhole(mirror, setup)));
+        } else {
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
+    private void join(Agreement agreement) throws IOException {
+        fence.write(ZooKeeperFence.Stage.FENCED); // an earlier attempt may have left SOURCE
+        if (prepared != null && agreement.isInstalled(prepared)) {
+            commit();
+        } else {
+            staging.discard();
+        }
+    }
+
+    /** A failed commit must not be retried from the beginning; the next start finishes it. */
+    private void commit() {
+        try {
+            staging.commit();
+        } catch (IOException failure) {
+            throw new StartException("cannot take over: " + Tools.describe(failure) + wayBack(), failure);
         }
     }
 
@@ -185,6 +224,7 @@ final class Standby {
 
     private void fail(IOException failure) {
         summary = null;
+        prepared = null;
         vote = null;
         status.show(exchange.publish(Report.of(config.id(), Phase.NOT_READY)).describe() + wayBack());
         String problem = TerminalOutput.escape(Tools.describe(failure)) + wayBack();

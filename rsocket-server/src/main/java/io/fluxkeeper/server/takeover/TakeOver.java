@@ -100,14 +100,9 @@ public final class TakeOver {
             if (fence.stage() == null) {
                 warmUp.run();
             }
-            boolean source = new Standby(config, file, setup, reports, status).run();
-            fence.write(source ? Stage.SOURCE : Stage.FENCED);
-            if (source) {
-                new Staging(config).commit();
+            if (new Standby(config, file, setup, reports, status).run()) {
                 exchange = reports;
-                reports.publish(Report.of(config.id(), Phase.INSTALLED));
             } else {
-                new Staging(config).discard();
                 reports.close();
             }
         }

@@ -46,7 +46,7 @@ class AgreementTest {
                         report(2, Phase.FENCED, 2, 5),
                         report(3, Phase.FENCED, 1, 9),
                         report(4, Phase.FENCED, Report.NO_VOTE, 6)))
-                .containsExactly(Step.INSTALL, Step.WAIT, Step.WAIT, Step.WAIT);
+                .containsExactly(Step.INSTALL, Step.WAIT, Step.WAIT, Step.PREPARE);
     }
 
     @Test
@@ -56,5 +56,14 @@ class AgreementTest {
                         report(2, Phase.STOPPED, 1, 1),
                         report(3, Phase.INSTALLED, 0, 0)))
                 .containsExactly(Step.JOIN, Step.WAIT, Step.WAIT);
+    }
+
+    @Test
+    void aPreparedStateMustEqualTheInstalledOne() {
+        Report own = report(1, Phase.FENCED, 1, 5);
+        Agreement agreement =
+                new Agreement(own, List.of(own, report(2, Phase.FENCED, 1, 5).installed(77)));
+        assertThat(agreement.isInstalled(own.installed(77))).isTrue();
+        assertThat(agreement.isInstalled(own.installed(78))).isFalse();
     }
 }
