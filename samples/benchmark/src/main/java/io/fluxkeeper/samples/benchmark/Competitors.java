@@ -59,7 +59,7 @@ final class Competitors {
     /**
      * Returns the services that ZooKeeper's client can load, with this build last.
      *
-     * @param against {@code zookeeper}, or the directories of other builds
+     * @param against {@code zookeeper}, the directories of other builds, or this build on another {@link ServerJvm}
      */
     List<ServiceSpec> forZooKeepersClient(List<String> against) throws IOException, InterruptedException {
         List<ServiceSpec> both = zooKeeper();
@@ -71,12 +71,18 @@ final class Competitors {
                             ? both.get(0)
                             : new ServiceSpec(
                                     name,
-                                    launcherOf(built(name), Client.ZOOKEEPER),
+                                    FluxkeeperLauncher.of(install(name), Client.ZOOKEEPER, heap, consensus),
                                     ours.client(),
                                     ours.loadClassPath()));
         }
         services.add(new ServiceSpec("Fluxkeeper", ours.ensemble(), ours.client(), ours.loadClassPath()));
         return services;
+    }
+
+    private Installation install(String name) throws IOException, InterruptedException {
+        return name.startsWith(ServerJvm.PREFIX)
+                ? Installation.of(Build.own(), group, ServerJvm.parse(name))
+                : Installation.of(built(name), group);
     }
 
     private FluxkeeperLauncher ownLauncher(Client client) throws IOException, InterruptedException {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Counts the bytes that all processes write to a disk. The per-process counter ({@code /proc/PID/io}) is unsuitable: it
+ * Counts the bytes that all processes write to a disk. The per-process counter ({@code /proc/PID/io}) can overstate them: it
  * charges a whole page-cache page, which may be large, for each small write.
  */
 final class DiskCounter {

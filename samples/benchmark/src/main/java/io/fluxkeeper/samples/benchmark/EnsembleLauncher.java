@@ -22,16 +22,27 @@ interface EnsembleLauncher {
      * @param addresses where the load generator connects
      * @param certificate the peers' certificate, which is also their CA; null without TLS
      * @param command a command that reads one key with the product's command-line client
+     * @param probes one for each server; may be empty unless the launcher is {@link EnsembleLauncher#observed}
      */
     record Running(
             List<ChildProcess> peers,
             List<GcLog> pauses,
             List<String> addresses,
             @Nullable Path certificate,
-            ProcessBuilder command) {
+            ProcessBuilder command,
+            List<ServerProbe> probes) {
         List<ProcessHandle> handles() {
             return peers.stream().map(ChildProcess::handle).toList();
         }
+    }
+
+    /**
+     * Returns a launcher whose servers have probes.
+     *
+     * @param scrubInterval the pause before each scrubber pass; null for the product's default
+     */
+    default EnsembleLauncher observed(@Nullable Duration scrubInterval) {
+        return this;
     }
 
     /** Starts the servers, and waits until they listen. */

@@ -47,6 +47,6 @@ final class EtcdLauncher implements EnsembleLauncher {
             peer.awaitReady(READY_TIME);
         }
         ProcessBuilder get = new ProcessBuilder("etcdctl", "--endpoints=" + addresses.get(0), "get", "/");
-        return new Running(peers, List.of(), addresses.subList(0, PEERS), null, get);
+        return new Running(peers, List.of(), addresses.subList(0, PEERS), null, get, List.of());
     }
 }

@@ -7,11 +7,13 @@ import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Launches Fluxkeeper.
@@ -32,10 +34,29 @@ record FluxkeeperLauncher(
 
     @Override
     public Running start(ProcessGroup group, IntUnaryOperator route) throws IOException, InterruptedException {
-        List<Integer> ports = Ports.free(3 * PEERS);
+        return start(group, route, flags, false);
+    }
+
+    @Override
+    public EnsembleLauncher observed(@Nullable Duration scrubInterval) {
+        return (group, route) -> {
+            List<String> all = new ArrayList<>(flags);
+            if (scrubInterval != null) {
+                Path file = Files.writeString(
+                        group.directory().resolve("scrub.yaml"),
+                        "scrub:\n  interval: " + scrubInterval.toSeconds() + "s\n");
+                all.addAll(List.of("--config", file.toString()));
+            }
+            return start(group, route, all, true);
+        };
+    }
+
+    private Running start(ProcessGroup group, IntUnaryOperator route, List<String> allFlags, boolean withProbes)
+            throws IOException, InterruptedException {
+        List<Integer> ports = Ports.free(4 * PEERS);
         List<String> addresses = EnsembleLauncher.addresses(ports.subList(0, PEERS));
         List<Integer> zooKeeperPorts = ports.subList(2 * PEERS, 3 * PEERS);
-        List<String> common = new ArrayList<>(flags);
+        List<String> common = new ArrayList<>(allFlags);
         List<String> get = new ArrayList<>(List.of("-c", addresses.get(0), "get", "/"));
         Path certificate = encryption == Encryption.NONE ? null : Certificate.in(group.directory());
         if (certificate != null) {
@@ -44,15 +65,17 @@ record FluxkeeperLauncher(
         }
         List<GcLog> pauses = EnsembleLauncher.gcLogs(group);
         List<ChildProcess> peers = new ArrayList<>();
+        List<ServerProbe> probes = new ArrayList<>();
         for (int id = 1; id <= PEERS; id++) {
+            Path data = group.directory().resolve("peer-" + id);
             List<String> args = new ArrayList<>(common);
             args.addAll(List.of(
-                    "--ensemble",
-                    members(id, ports, route),
-                    "--id",
-                    Integer.toString(id),
-                    "--data",
-                    group.directory().resolve("peer-" + id).toString()));
+                    "--ensemble", members(id, ports, route), "--id", Integer.toString(id), "--data", data.toString()));
+            if (withProbes) {
+                int adminPort = ports.get(3 * PEERS + id - 1);
+                args.addAll(List.of("--admin", "127.0.0.1:" + adminPort));
+                probes.add(new FluxkeeperProbe(data, adminPort));
+            }
             if (client == Client.ZOOKEEPER) {
                 args.addAll(
                         List.of("--zookeeper-port", zooKeeperPorts.get(id - 1).toString()));
@@ -67,7 +90,7 @@ record FluxkeeperLauncher(
             addresses = EnsembleLauncher.addresses(zooKeeperPorts);
             ServerModes.awaitServing(addresses, READY_TIME);
         }
-        return new Running(peers, pauses, addresses, certificate, installation.command(get));
+        return new Running(peers, pauses, addresses, certificate, installation.command(get), probes);
     }
 
     private static String members(int self, List<Integer> ports, IntUnaryOperator route) {

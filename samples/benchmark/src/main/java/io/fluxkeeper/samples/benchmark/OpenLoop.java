@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
-import org.HdrHistogram.Histogram;
 import reactor.core.publisher.Mono;
 
 /**
@@ -19,7 +19,7 @@ final class OpenLoop {
     private static final Duration LAST_ANSWER_MAX = Duration.ofSeconds(40);
 
     /** @param latencies receives the request's latency in nanoseconds; must be thread-safe */
-    record Request(Mono<?> call, Histogram latencies) {}
+    record Request(Mono<?> call, LongConsumer latencies) {}
 
     private OpenLoop() {}
 
@@ -38,7 +38,7 @@ final class OpenLoop {
             Request request = requests.apply(number);
             parkUntil(due);
             request.call().subscribe(null, done::completeExceptionally, () -> {
-                request.latencies().recordValue(System.nanoTime() - due);
+                request.latencies().accept(System.nanoTime() - due);
                 if (unanswered.decrementAndGet() == 0) {
                     done.complete(true);
                 }

@@ -18,46 +18,40 @@ final class PercentilePlot {
     private static final int MARGIN = 50;
     private static final int LINE_HEIGHT = 16;
 
-    private final StringBuilder svg = new StringBuilder();
+    private final Svg svg = new Svg(2 * WIDTH + 3 * MARGIN, HEIGHT + 2 * MARGIN);
 
     private PercentilePlot() {}
 
     /** Each curve shows the median over the launches, as the table does. */
     static String svg(Map<String, List<TailResult>> launchesByService) {
         PercentilePlot plot = new PercentilePlot();
-        plot.add(
-                "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" font-family=\"sans-serif\""
-                        + " font-size=\"12\">",
-                2 * WIDTH + 3 * MARGIN, HEIGHT + 2 * MARGIN);
-        plot.add("<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>");
         plot.panel(MARGIN, "Latency of a set, in ms", launchesByService, TailResult::sets);
         plot.panel(WIDTH + 2 * MARGIN, "Latency of a get, in ms", launchesByService, TailResult::gets);
-        plot.add("</svg>");
-        return plot.svg.toString();
+        return plot.svg.finish();
     }
 
     private void panel(
             int left, String title, Map<String, List<TailResult>> services, Function<TailResult, Histogram> latencies) {
-        add("<g transform=\"translate(%d %d)\">", left, MARGIN);
-        text(0, -LINE_HEIGHT, "start", "black", title);
-        text(WIDTH / 2.0, HEIGHT + 2.3 * LINE_HEIGHT, "middle", "black", "percentile");
+        svg.add("<g transform=\"translate(%d %d)\">", left, MARGIN);
+        svg.text(0, -LINE_HEIGHT, "start", "black", title);
+        svg.text(WIDTH / 2.0, HEIGHT + 2.3 * LINE_HEIGHT, "middle", "black", "percentile");
         for (String percentile : PERCENTILES) {
             double x = x(Double.parseDouble(percentile));
-            add("<path d=\"M%.0f 0V%d\" stroke=\"#ddd\"/>", x, HEIGHT);
-            text(x, HEIGHT + LINE_HEIGHT, "middle", "black", percentile);
+            svg.add("<path d=\"M%.0f 0V%d\" stroke=\"#ddd\"/>", x, HEIGHT);
+            svg.text(x, HEIGHT + LINE_HEIGHT, "middle", "black", percentile);
         }
         for (String millis : MILLIS) {
             double y = y(Double.parseDouble(millis));
-            add("<path d=\"M0 %.0fH%d\" stroke=\"#ddd\"/>", y, WIDTH);
-            text(-6, y + 4, "end", "black", millis);
+            svg.add("<path d=\"M0 %.0fH%d\" stroke=\"#ddd\"/>", y, WIDTH);
+            svg.text(-6, y + 4, "end", "black", millis);
         }
         int row = 0;
         for (Map.Entry<String, List<TailResult>> service : services.entrySet()) {
             String color = COLORS.get(row++ % COLORS.size());
             curve(service.getValue().stream().map(latencies).toList(), color);
-            text(6, row * LINE_HEIGHT, "start", color, service.getKey());
+            svg.text(6, row * LINE_HEIGHT, "start", color, service.getKey());
         }
-        add("</g>");
+        svg.add("</g>");
     }
 
     private void curve(List<Histogram> launches, String color) {
@@ -69,7 +63,7 @@ final class PercentilePlot {
                     .toList());
             points.append(String.format(Locale.ROOT, " %.1f,%.1f", x(percentile), y(millis)));
         }
-        add("<polyline fill=\"none\" stroke-width=\"2\" stroke=\"%s\" points=\"%s\"/>", color, points.substring(1));
+        svg.add("<polyline fill=\"none\" stroke-width=\"2\" stroke=\"%s\" points=\"%s\"/>", color, points.substring(1));
     }
 
     /** Maps the percentiles from 50 to 99.99 to the panel's width. */
@@ -80,16 +74,5 @@ final class PercentilePlot {
     /** Maps 0.1 to 1,000 ms to the panel's height; other values stay at its edge. */
     private static double y(double millis) {
         return HEIGHT * (3 - Math.max(-1, Math.min(3, Math.log10(millis)))) / 4;
-    }
-
-    private void text(double x, double y, String anchor, String color, String text) {
-        add(
-                "<text x=\"%.0f\" y=\"%.0f\" text-anchor=\"%s\" fill=\"%s\">%s</text>",
-                x, y, anchor, color, text.replace("&", "&amp;").replace("<", "&lt;"));
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
-    private void add(String format, Object... values) {
-        svg.append(String.format(Locale.ROOT, format, values)).append('\n');
     }
 }

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Reads the CPU and memory usage of processes, where the operating system reports it. */
+/** Reads the CPU, memory and disk usage of processes, where the operating system reports it. */
 final class ResourceUsage {
     private static final String PEAK = "VmHWM:";
 
@@ -74,11 +75,46 @@ final class ResourceUsage {
      * @param status the lines of {@code /proc/PID/status}, which gives sizes in kB
      */
     static long peakMegabytes(List<String> status) {
-        return status.stream()
-                .filter(line -> line.startsWith(PEAK))
-                .map(line -> line.substring(PEAK.length()).replace("kB", "").strip())
+        return Math.floorDiv(field(status, PEAK), 1_024);
+    }
+
+    /** The current resident memory of the process in MiB; negative if unknown. */
+    static long residentMegabytes(ProcessHandle process) {
+        return Math.floorDiv(field(process, "status", "VmRSS:"), 1_024);
+    }
+
+    /** The bytes of page cache that the processes have made dirty; negative if unknown. See also {@link DiskCounter}. */
+    static long writtenBytes(List<ProcessHandle> processes) {
+        return ioBytes(processes, "write_bytes:");
+    }
+
+    /** The bytes that the processes have passed to write calls, also on sockets; negative if unknown. */
+    static long writeCallBytes(List<ProcessHandle> processes) {
+        return ioBytes(processes, "wchar:");
+    }
+
+    private static long ioBytes(List<ProcessHandle> processes, String name) {
+        long[] each = processes.stream()
+                .mapToLong(process -> field(process, "io", name))
+                .toArray();
+        return LongStream.of(each).anyMatch(bytes -> bytes < 0)
+                ? -1
+                : LongStream.of(each).sum();
+    }
+
+    private static long field(ProcessHandle process, String file, String name) {
+        try {
+            return field(Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), file)), name);
+        } catch (IOException notLinux) {
+            return -1;
+        }
+    }
+
+    private static long field(List<String> lines, String name) {
+        return lines.stream()
+                .filter(line -> line.startsWith(name))
+                .map(line -> line.substring(name.length()).replace("kB", "").strip())
                 .mapToLong(Long::parseLong)
-                .map(kilobytes -> kilobytes / 1_024)
                 .findFirst()
                 .orElse(-1);
     }

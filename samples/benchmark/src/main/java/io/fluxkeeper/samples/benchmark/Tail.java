@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures latency percentiles in an open loop on a large tree, with ZooKeeper's client. By default, the services run one
+ * Measures latency percentiles in an open loop on a large tree in its steady state, with ZooKeeper's client. By default, the services run one
  * after the other, because one's background work would show in another's tail.
  */
 @Command(
@@ -24,20 +25,26 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         usageHelpAutoWidth = true,
         showDefaultValues = true,
-        description = "Creates a tree, sends sets and gets of random znodes at fixed rates, and prints percentiles.")
+        description =
+                "Creates a tree, fills the logs, sends random sets and gets at fixed rates, and prints percentiles.")
 public final class Tail extends Experiment {
     private static final int RATE_MAX = 100_000;
     private static final int SECONDS_MAX = 86_400;
     private static final String LOAD_HEAP = "512m";
+    private static final Duration SHIPPED_SCRUB_INTERVAL = Duration.ofMinutes(10);
+
+    /** Serving its metrics costs a peer CPU time, so a long window samples them less often than each second. */
+    private static final int SAMPLES_PER_WINDOW = 120;
 
     @Option(
             names = "--against",
             split = ",",
             paramLabel = "WHAT",
-            description = "Also measure zookeeper, or the Fluxkeeper build in a directory. The first is the baseline.")
+            description = "Also measure zookeeper, the Fluxkeeper build in a directory, or this build with"
+                    + " 'jvm:[JAVA_HOME] [OPTIONS]'. The first is the baseline.")
     private List<String> against = List.of();
 
-    @Option(names = "--keys", paramLabel = "N", description = "Number of znodes, each with 100 bytes.")
+    @Option(names = "--keys", paramLabel = "N", description = "Number of znodes, with 100 bytes; 1%% have 2,000.")
     private int keys = 1_000_000;
 
     @Option(names = "--sets", paramLabel = "N", description = "Sets per second.")
@@ -47,10 +54,22 @@ public final class Tail extends Experiment {
     private int gets = 1_600;
 
     @Option(names = "--seconds", paramLabel = "N", description = "Length of the measurement.")
-    private int seconds = 150;
+    private int seconds = 600;
 
     @Option(names = "--warmup-seconds", paramLabel = "N", description = "Time under the same load before it.")
     private int warmupSeconds = 30;
+
+    @Option(
+            names = "--fill-seconds",
+            paramLabel = "N",
+            description = "Time limit of the burst of writes that fills the logs. 0 skips it.")
+    private int fillSeconds = 900;
+
+    @Option(
+            names = "--scrub-seconds",
+            paramLabel = "N",
+            description = "The peers' scrub.interval, for short runs. By default, it is as shipped.")
+    private @Nullable Integer scrubSeconds;
 
     @Option(names = "--server-heap", paramLabel = "SIZE", description = "Maximum heap size (-Xmx) of each server.")
     private String serverHeap = "1g";
@@ -69,7 +88,10 @@ public final class Tail extends Experiment {
                             + " a noisy machine affects them alike.")
     private int turns = 1;
 
-    @Option(names = "--plot", paramLabel = "FILE", description = "Draw the percentiles into this SVG file.")
+    @Option(
+            names = "--plot",
+            paramLabel = "FILE",
+            description = "Draw the percentiles into NAME.svg, and latency over time into NAME-time.svg.")
     private @Nullable Path plot;
 
     Tail() {}
@@ -87,6 +109,11 @@ public final class Tail extends Experiment {
         requireRange("--warmup-seconds", warmupSeconds, 0, SECONDS_MAX);
         requireRange("--launches", launches, 1, 100);
         requireRange("--turns", turns, 1, 1_000);
+        requireRange("--fill-seconds", fillSeconds, 0, SECONDS_MAX);
+        if (scrubSeconds != null) {
+            requireRange("--scrub-seconds", scrubSeconds, 1, SECONDS_MAX);
+        }
+        against.stream().filter(name -> name.startsWith(ServerJvm.PREFIX)).forEach(ServerJvm::parse);
         requireServers(serverHeap, consensus);
         if (plot != null && !Files.isDirectory(plot.toAbsolutePath().resolveSibling("."))) {
             throw new IllegalArgumentException("--plot must name a file in an existing directory, not " + plot);
@@ -116,18 +143,23 @@ public final class Tail extends Experiment {
                 for (List<ServiceSpec> each : together) {
                     String names = each.stream().map(ServiceSpec::name).collect(Collectors.joining(", "));
                     out.printf(Locale.ROOT, "Launch %d of %d: %s ...%n", i, launches, names);
-                    launch(each, new LinkedHashMap<>(), results);
+                    launch(each, new LinkedHashMap<>(), results, out);
                 }
                 TailResult.table(results).forEach(out::println);
                 if (plot != null) {
                     Files.writeString(plot, PercentilePlot.svg(results));
+                    Files.writeString(TimelinePlot.beside(plot), TimelinePlot.svg(results));
                 }
             }
         }
     }
 
     /** Starts the services that are not running yet, measures all of them in turns, and stops them. */
-    private void launch(List<ServiceSpec> services, Map<String, TailRun> running, Map<String, List<TailResult>> results)
+    private void launch(
+            List<ServiceSpec> services,
+            Map<String, TailRun> running,
+            Map<String, List<TailResult>> results,
+            PrintStream out)
             throws IOException, InterruptedException {
         if (services.isEmpty()) {
             takeTurns(running, results);
@@ -136,19 +168,40 @@ public final class Tail extends Experiment {
         ServiceSpec service = services.get(0);
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-tail");
                 LoadChild load = LoadChild.start(service, LOAD_HEAP, TailLoad.class)) {
-            running.put(service.name(), new TailRun(service.ensemble().start(group), load, keys, sets, gets));
-            launch(services.subList(1, services.size()), running, results);
+            Duration scrubInterval = scrubSeconds == null ? null : Duration.ofSeconds(scrubSeconds);
+            EnsembleLauncher.Running ensemble =
+                    service.ensemble().observed(scrubInterval).start(group);
+            Duration samplePeriod = Duration.ofSeconds(Math.max(1, seconds / SAMPLES_PER_WINDOW));
+            try (BackgroundWork background = new BackgroundWork(ensemble.probes(), samplePeriod)) {
+                TailRun run = new TailRun(
+                        ensemble,
+                        load,
+                        background,
+                        settings(),
+                        news -> out.println("  " + service.name() + ": " + news));
+                run.fill();
+                running.put(service.name(), run);
+                launch(services.subList(1, services.size()), running, results, out);
+            }
         }
     }
 
-    private void takeTurns(Map<String, TailRun> running, Map<String, List<TailResult>> results) throws IOException {
+    /** A short window does not wait for a scrubber pass at the shipped interval. */
+    private TailRun.Settings settings() {
+        Duration shipped = seconds < SHIPPED_SCRUB_INTERVAL.toSeconds() ? Duration.ZERO : SHIPPED_SCRUB_INTERVAL;
+        Duration interval = scrubSeconds == null ? shipped : Duration.ofSeconds(scrubSeconds);
+        return new TailRun.Settings(keys, sets, gets, fillSeconds, warmupSeconds, seconds, interval);
+    }
+
+    private void takeTurns(Map<String, TailRun> running, Map<String, List<TailResult>> results)
+            throws IOException, InterruptedException {
         for (TailRun run : running.values()) {
-            run.warmUp(warmupSeconds);
+            run.warmUp();
         }
         for (int turn = 0; turn < turns; turn++) {
             for (Map.Entry<String, TailRun> run : running.entrySet()) {
                 results.computeIfAbsent(run.getKey(), name -> new ArrayList<>())
-                        .add(run.getValue().measure(seconds));
+                        .add(run.getValue().measure());
             }
         }
     }

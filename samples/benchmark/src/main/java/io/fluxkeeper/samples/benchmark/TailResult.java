@@ -1,10 +1,11 @@
 package io.fluxkeeper.samples.benchmark;
 
+import io.fluxkeeper.samples.benchmark.SteadyState.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
@@ -12,33 +13,39 @@ import org.HdrHistogram.Histogram;
  * One service's results in one measurement of {@link Tail}.
  *
  * @param sets the latencies of the sets, in nanoseconds
- * @param pauseMillis the longest GC pause of a server during the measurement
- * @param serverCores the CPU time of all servers, as a multiple of the measurement's length
- * @param earlierPauseMillis the longest GC pause while the tree was created, or during the warm-up
- * @param peakMegabytes the first server's peak resident memory
+ * @param figures a figure is missing or negative if it is unknown
+ * @param checks a check is missing if it does not apply to the service
  */
 record TailResult(
-        Histogram sets,
-        Histogram gets,
-        double pauseMillis,
-        double serverCores,
-        double createSeconds,
-        double earlierPauseMillis,
-        long peakMegabytes) {
-    private record Figure(String name, ToDoubleFunction<TailResult> value) {}
+        Histogram sets, Histogram gets, Map<Figure, Double> figures, Map<Check, Boolean> checks, Timeline timeline) {
+    record Timeline(LatencySeries sets, LatencySeries gets, List<Activity> activities) {}
 
-    private static final List<Figure> FIGURES = List.of(
-            new Figure("set p50, ms", result -> millis(result.sets, 50)),
-            new Figure("set p99, ms", result -> millis(result.sets, 99)),
-            new Figure("set p99.9, ms", result -> millis(result.sets, 99.9)),
-            new Figure("get p50, ms", result -> millis(result.gets, 50)),
-            new Figure("get p99, ms", result -> millis(result.gets, 99)),
-            new Figure("get p99.9, ms", result -> millis(result.gets, 99.9)),
-            new Figure("longest GC pause, ms", TailResult::pauseMillis),
-            new Figure("server CPU, cores", TailResult::serverCores),
-            new Figure("creating the tree, s", TailResult::createSeconds),
-            new Figure("longest GC pause before the measurement, ms", TailResult::earlierPauseMillis),
-            new Figure("memory of a server, MB", TailResult::peakMegabytes));
+    enum Figure {
+        PAUSE("longest GC pause, ms"),
+        CPU("server CPU, cores"),
+        CREATION("creating the tree, s"),
+        EARLIER_PAUSE("longest GC pause before the measurement, ms"),
+        PEAK_MEMORY("memory of a server, MB"),
+        MEMORY("mean resident memory at the end, MB"),
+        ALLOCATED("allocated by all servers, MB"),
+        FULL_COLLECTIONS("full collections of all servers"),
+        WRITTEN("written by all servers, MB"),
+        WRITE_CALLS("passed to write calls by all servers, MB"),
+        DISK("written to the disk by any process, MB"),
+        DIRECTORY("one data directory, MB"),
+        STATE_BEFORE("one state file at the start, MB"),
+        STATE_AFTER("one state file at the end, MB"),
+        BURST("the burst, s"),
+        BACKUP("the backup, s");
+
+        private final String label;
+
+        Figure(String label) {
+            this.label = label;
+        }
+    }
+
+    private static final List<String> PERCENTILES = List.of("50", "99", "99.9");
 
     static double millis(Histogram latencies, double percentile) {
         return latencies.getValueAtPercentile(percentile) / 1e6;
@@ -52,23 +59,55 @@ record TailResult(
         String header = "| figure | " + String.join(" | ", launchesByService.keySet()) + " |";
         List<String> lines = new ArrayList<>(ComparisonTable.withRuler(header));
         List<List<TailResult>> services = List.copyOf(launchesByService.values());
-        for (Figure figure : FIGURES) {
-            List<String> cells = new ArrayList<>(List.of(figure.name));
-            for (int i = 0; i < services.size(); i++) {
-                List<TailResult> own = services.get(i);
-                double median = Statistics.median(
-                        own.stream().map(figure.value::applyAsDouble).toList());
-                cells.add(String.format(Locale.ROOT, median < 10 ? "%.2f" : "%.0f", median)
-                        + (i == 0 ? "" : ": " + ratio(figure, own, services.get(0))));
-            }
-            lines.add("| " + String.join(" | ", cells) + " |");
+        for (String rank : PERCENTILES) {
+            lines.add(row("set p" + rank + ", ms", services, result -> millis(result.sets, Double.parseDouble(rank))));
+        }
+        for (String rank : PERCENTILES) {
+            lines.add(row("get p" + rank + ", ms", services, result -> millis(result.gets, Double.parseDouble(rank))));
+        }
+        for (Figure figure : Figure.values()) {
+            lines.add(row(figure.label, services, result -> result.figures.getOrDefault(figure, -1.0)));
+        }
+        for (Check check : Check.values()) {
+            lines.add(line(
+                    check.label,
+                    services.stream().map(own -> verdict(check, own)).toList()));
         }
         return lines;
     }
 
-    private static String ratio(Figure figure, List<TailResult> own, List<TailResult> baseline) {
+    private static String row(String name, List<List<TailResult>> services, Function<TailResult, Double> value) {
+        List<Double> baseline = services.get(0).stream().map(value).toList();
+        List<String> cells = new ArrayList<>();
+        for (List<TailResult> service : services) {
+            List<Double> own = service.stream().map(value).toList();
+            double median = Statistics.median(own);
+            String ratio = cells.isEmpty() || Statistics.least(baseline) <= 0 ? "" : ": " + ratio(own, baseline);
+            cells.add(
+                    Statistics.least(own) < 0
+                            ? "-"
+                            : String.format(Locale.ROOT, median < 10 ? "%.2f" : "%.0f", median) + ratio);
+        }
+        return line(name, cells);
+    }
+
+    private static String ratio(List<Double> own, List<Double> baseline) {
         return ComparisonTable.withSpread(IntStream.range(0, own.size())
-                .mapToObj(i -> figure.value.applyAsDouble(own.get(i)) / figure.value.applyAsDouble(baseline.get(i)))
+                .mapToObj(i -> own.get(i) / baseline.get(i))
                 .toList());
+    }
+
+    private static String verdict(Check check, List<TailResult> results) {
+        if (!results.get(0).checks.containsKey(check)) {
+            return "-";
+        }
+        long failed = results.stream()
+                .filter(result -> !result.checks.getOrDefault(check, false))
+                .count();
+        return failed == 0 ? "yes" : "NO in " + failed + " of " + results.size();
+    }
+
+    private static String line(String name, List<String> cells) {
+        return "| " + name + " | " + String.join(" | ", cells) + " |";
     }
 }

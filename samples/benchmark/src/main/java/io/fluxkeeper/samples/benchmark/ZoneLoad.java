@@ -32,7 +32,7 @@ public final class ZoneLoad {
     static final String SEPARATOR = ";";
 
     private static final String PATH = Keys.ROOT;
-    private static final byte[] VALUE = new byte[TailLoad.VALUE_BYTES];
+    private static final byte[] VALUE = new byte[100];
     private static final int CLIENTS = 18;
 
     /** How long new clients get to choose a server, besides {@link #CHOICE_DELAYS} message delays. */

@@ -1,6 +1,7 @@
 package io.fluxkeeper.samples.benchmark;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.NoNodeException;
 import org.apache.zookeeper.KeeperException.NotEmptyException;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import reactor.core.CoreSubscriber;
@@ -93,6 +95,11 @@ final class ZooKeeperConnection implements ZoneConnection {
     @Override
     public Mono<?> delete(String path) {
         return new Request(context -> client.delete(path, ANY_VERSION, DONE, context));
+    }
+
+    Mono<?> multi(List<Op> operations) {
+        return new Request(context ->
+                client.multi(operations, (code, path, same, results) -> answered(code, path, same), context));
     }
 
     @Override

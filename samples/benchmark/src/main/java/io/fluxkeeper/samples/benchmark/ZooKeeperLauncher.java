@@ -30,6 +30,7 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
                 + Files.writeString(group.directory().resolve("logback.xml"), LOGGING);
         List<GcLog> pauses = EnsembleLauncher.gcLogs(group);
         List<ChildProcess> peers = new ArrayList<>();
+        List<ServerProbe> probes = new ArrayList<>();
         for (int id = 1; id <= PEERS; id++) {
             JavaProgram program = new JavaProgram(
                     classPath,
@@ -37,6 +38,7 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
                     "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                     List.of(configuration(group, id, ports, route).toString()));
             peers.add(group.start("ZooKeeper server " + id, program, "ready"));
+            probes.add(new ZooKeeperProbe(data(group, id)));
         }
         List<String> addresses = EnsembleLauncher.addresses(ports.subList(2 * PEERS, 3 * PEERS));
         ServerModes.awaitServing(addresses, READY_TIME);
@@ -45,12 +47,16 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
                 List.of("-Xmx256m", logging),
                 "org.apache.zookeeper.ZooKeeperMain",
                 List.of("-server", addresses.get(0), "get", "/"));
-        return new Running(peers, pauses, addresses, null, zkCli.builder());
+        return new Running(peers, pauses, addresses, null, zkCli.builder(), probes);
+    }
+
+    private static Path data(ProcessGroup group, int id) {
+        return group.directory().resolve("zookeeper-" + id);
     }
 
     private static Path configuration(ProcessGroup group, int id, List<Integer> ports, IntUnaryOperator route)
             throws IOException {
-        Path data = Files.createDirectories(group.directory().resolve("zookeeper-" + id));
+        Path data = Files.createDirectories(data(group, id));
         Files.writeString(data.resolve("myid"), Integer.toString(id));
         List<String> lines = new ArrayList<>(List.of(
                 "tickTime=2000",
