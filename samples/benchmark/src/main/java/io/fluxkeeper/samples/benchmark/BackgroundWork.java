@@ -37,11 +37,11 @@ final class BackgroundWork implements AutoCloseable {
         }
     }
 
-    /** The time until every server has a scrubber pass due or running. */
+    /** The time until the first server has a scrubber pass due or running. */
     Duration untilScrubbing(Duration interval) {
         long due = logs.stream()
                 .mapToLong(log -> log.nextPassMillis(interval))
-                .max()
+                .min()
                 .orElse(0);
         return Duration.ofMillis(Math.max(0, due - System.currentTimeMillis()));
     }

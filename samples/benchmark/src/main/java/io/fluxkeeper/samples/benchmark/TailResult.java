@@ -29,13 +29,14 @@ record TailResult(
         MEMORY("mean resident memory at the end, MB"),
         ALLOCATED("allocated by all servers, MB"),
         FULL_COLLECTIONS("full collections of all servers"),
-        WRITTEN("written by all servers, MB"),
+        WRITTEN("page cache dirtied by all servers, MB"),
         WRITE_CALLS("passed to write calls by all servers, MB"),
         DISK("written to the disk by any process, MB"),
         DIRECTORY("one data directory, MB"),
         STATE_BEFORE("one state file at the start, MB"),
         STATE_AFTER("one state file at the end, MB"),
         BURST("the burst, s"),
+        SCRUBBING("in a scrubber pass, mean of the servers, s"),
         BACKUP("the backup, s");
 
         private final String label;

@@ -184,6 +184,12 @@ final class TailRun {
     private List<Activity> recordBackgroundWork() {
         List<ActivityLog.Summary> servers = background.drain();
         if (steadyState.applies()) {
+            long millis = servers.stream()
+                    .flatMap(server -> server.activities().stream())
+                    .filter(work -> work.kind() == Activity.Kind.SCRUBBER)
+                    .mapToLong(Activity::millis)
+                    .sum();
+            put(Figure.SCRUBBING, millis / 1e3 / servers.size());
             checks.put(Check.PASS_BEGAN, servers.stream().allMatch(server -> server.passesBegun() > 0));
             checks.put(Check.PASS_ENDED, servers.stream().allMatch(server -> server.passesEnded() > 0));
         }

@@ -96,7 +96,7 @@ class LatencyTest {
                 .contains(
                         "| a whole backup was in the window | yes | NO in 1 of 2 |",
                         "| the undo log was full | - | - |",
-                        "| written by all servers, MB | - | - |",
+                        "| one data directory, MB | - | - |",
                         "| full collections of all servers | 0.00 | 45 |");
     }
 
