@@ -3,6 +3,8 @@ package io.fluxkeeper.spring;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -62,7 +64,14 @@ final class ClientOwner implements ApplicationListener<ContextClosedEvent>, Disp
                         + " fluxkeeper.shutdown-timeout"));
         client.recipeHost()
                 .drainAndCancel(shutdownTimeout)
-                .then(client.close().timeout(shutdownTimeout, unconfirmed))
+                .timeout(after(shutdownTimeout.multipliedBy(2)), Mono.empty())
+                .then(client.close().timeout(after(shutdownTimeout), unconfirmed))
                 .block();
+    }
+
+    /** A timer for the shutdown. Reactor's own may run on the thread that has called {@code System.exit}, and would never fire. */
+    static Mono<Boolean> after(Duration delay) {
+        return Mono.fromFuture(() ->
+                new CompletableFuture<Boolean>().completeOnTimeout(true, delay.toMillis(), TimeUnit.MILLISECONDS));
     }
 }

@@ -55,7 +55,9 @@ final class ConsumerShutdown implements ApplicationListener<ContextClosedEvent>,
     public void stop() {
         running = false;
         if (closing) {
-            shutdown.pauseConsumers().timeout(timeout, Mono.empty()).block();
+            shutdown.pauseConsumers()
+                    .timeout(ClientOwner.after(timeout), Mono.empty())
+                    .block();
         }
     }
 
