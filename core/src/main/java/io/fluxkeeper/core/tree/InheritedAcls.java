@@ -3,6 +3,7 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateOption;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.PackedAcl;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,17 @@ final class InheritedAcls {
         if (derived.contains(Acl.OPEN)) {
             return null;
         }
+        for (int i = 0; top && i < parent.size(); i++) {
+            Acl entry = parent.get(i);
+            if ((entry.permissions() & Acl.ADMIN) == 0 && hasForeignDigest(parent, entry.identity())) {
+                derived.set(i, new Acl(derived.get(i).permissions() & ~Acl.ADMIN, entry.identity()));
+            }
+        }
         return derived.equals(parent) ? parent : PackedAcl.forStorage(List.copyOf(derived));
+    }
+
+    /** ADMIN on a copy of such an ACL would reveal another user's password hash. */
+    private static boolean hasForeignDigest(List<Acl> acl, Identity own) {
+        return acl.stream().map(Acl::identity).anyMatch(other -> other.scheme().equals("digest") && !other.equals(own));
     }
 }

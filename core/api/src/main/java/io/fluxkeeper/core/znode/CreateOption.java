@@ -21,6 +21,6 @@ public enum CreateOption {
      */
     INHERIT_ACL,
 
-    /** Like {@link #INHERIT_ACL}, but an entry that may create children gets all permissions. This suits the top of a new subtree. */
+    /** Like {@link #INHERIT_ACL}, but an entry that may create children gets all permissions, except an ADMIN that would reveal another entry's digest. This suits the top of a new subtree. */
     CREATORS_ACL
 }

@@ -92,6 +92,28 @@ class RecipeAclsTest {
         assertClosed(use, Acl.READ | Acl.CREATE | Acl.DELETE);
     }
 
+    @Test
+    void creatingARecipeRevealsNoPasswordHashOfAnotherUser() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient anna = ownerOfTeam(ensemble, Acl.ALL);
+            Identity bob = new Identity("digest", "bob:c2VjcmV0IGhhc2ggb2YgYm9iISE=");
+            List<Acl> acl = List.of(new Acl(Acl.READ | Acl.CREATE, AUTHENTICATED), new Acl(Acl.ALL, bob));
+            ensemble.await(anna.at("/shared").create("", spec -> spec.acl(acl)));
+
+            ensemble.await(SharedQueue.of("/shared/queue", String.class).put(anna, "job"));
+
+            assertThat(ensemble.await(anna.at("/shared")
+                            .subtree()
+                            .concatMap(znode -> anna.raw().acl(znode.path().value()))
+                            .collectList()))
+                    .hasSizeGreaterThan(2)
+                    .allSatisfy(reply -> assertThat(reply.acl())
+                            .extracting(Acl::identity)
+                            .hasSize(2)
+                            .doesNotContain(bob));
+        });
+    }
+
     private static void assertClosed(Use use, int permissions) {
         Simulation.peers(1).seed(1).run(ensemble -> {
             FluxkeeperClient anna = ownerOfTeam(ensemble, permissions);
