@@ -68,6 +68,15 @@ class OperatorWordsTest {
     }
 
     @Test
+    void oneAclHidesAllPaths() throws Exception {
+        start(FluxkeeperServer.builder());
+        client.create("/guarded", null, ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
+        for (String word : List.of("dump", "wchc", "wchp")) {
+            assertThat(word(word)).isEqualTo(word + " is not executed because only operators may run it.\n");
+        }
+    }
+
+    @Test
     void readOnlyModeAlwaysAllowsIsro() throws Exception {
         start(FluxkeeperServer.builder().set(ConfigKey.ZOOKEEPER_WORDS, "srvr").set(ConfigKey.READ_ONLY_MODE, "true"));
         assertThat(word("isro")).isEqualTo("rw");
