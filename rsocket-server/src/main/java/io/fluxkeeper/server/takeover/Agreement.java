@@ -69,7 +69,8 @@ record Agreement(Report own, List<Report> all) {
             return "not ready: see the logs of peers " + in(Phase.NOT_READY);
         }
         if (!in(Phase.RUNNING).isEmpty()) {
-            return "ready to take over: stop ZooKeeper servers " + in(Phase.RUNNING);
+            return "ready to take over: stop ZooKeeper servers " + in(Phase.RUNNING)
+                    + (in(Phase.RUNNING).size() == 1 ? " (a restart or crash of this last server counts too)" : "");
         }
         return isArmed() ? "taking over" : "not ready: no peer has seen ZooKeeper running; start ZooKeeper";
     }

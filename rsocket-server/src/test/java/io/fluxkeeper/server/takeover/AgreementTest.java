@@ -50,6 +50,15 @@ class AgreementTest {
     }
 
     @Test
+    void theOperatorLearnsWhenOneRestartWouldStartTheTakeOver() {
+        Report own = report(1, Phase.RUNNING, 1, 1);
+        assertThat(new Agreement(own, List.of(own, report(2, Phase.STOPPED, 1, 1))).describe())
+                .contains("restart");
+        assertThat(new Agreement(own, List.of(own, report(2, Phase.RUNNING, 1, 1))).describe())
+                .doesNotContain("restart");
+    }
+
+    @Test
     void onlyAFencedPeerJoins() {
         assertThat(steps(
                         report(1, Phase.FENCED, 1, 1),
