@@ -46,18 +46,33 @@ final class ReportExchange implements AutoCloseable {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
     private static final int LINE_BYTES_MAX = 256;
 
+    /** A busy or frozen peer does not notice that its server has restarted, so {@link Phase#STOPPED} expires. */
+    private static final Duration STOPPED_AGE_MAX = Duration.ofMillis(500);
+
+    private record DatedReport(Report report, long nanos) {
+        DatedReport(Report report) {
+            this(report, System.nanoTime());
+        }
+
+        Report current() {
+            return report.phase() == Phase.STOPPED && System.nanoTime() - nanos > STOPPED_AGE_MAX.toNanos()
+                    ? Report.of(report.peer(), Phase.NOT_READY)
+                    : report;
+        }
+    }
+
     private final ServerConfig config;
     private final PeerTls tls;
     private final Disposable.Composite resources = Disposables.composite();
-    private final Map<PeerId, Report> received = new ConcurrentHashMap<>();
+    private final Map<PeerId, DatedReport> received = new ConcurrentHashMap<>();
     private final Map<PeerId, String> loggedFailures = new ConcurrentHashMap<>();
-    private volatile Report own;
+    private volatile DatedReport own;
 
     /** @param ports one port for each peer in the order of their ids, or none for the defaults */
     ReportExchange(ServerConfig config, List<Integer> ports) {
         Map<PeerId, HostPort> addresses = addresses(config, ports);
         this.config = config;
-        this.own = Report.of(config.id(), Phase.NOT_READY);
+        this.own = new DatedReport(Report.of(config.id(), Phase.NOT_READY));
         this.tls = TlsPorts.ofPeers(config);
         int port = Objects.requireNonNull(addresses.remove(config.id())).port();
         if (!addresses.isEmpty()) {
@@ -89,14 +104,17 @@ final class ReportExchange implements AutoCloseable {
 
     /** Publishes this peer's report, and returns it together with the latest ones of the others. */
     Agreement publish(Report report) {
-        own = report;
+        own = new DatedReport(report);
         return new Agreement(
                 report,
                 config.ensemble().keySet().stream()
-                        .map(peer -> peer.equals(config.id())
-                                ? report
-                                : received.getOrDefault(peer, Report.of(peer, Phase.UNREACHABLE)))
+                        .map(peer -> peer.equals(config.id()) ? report : latestOf(peer))
                         .toList());
+    }
+
+    private Report latestOf(PeerId peer) {
+        DatedReport latest = received.get(peer);
+        return latest == null ? Report.of(peer, Phase.UNREACHABLE) : latest.current();
     }
 
     /** Starts each line, so that peers that could not form an ensemble notice it while ZooKeeper still runs. */
@@ -110,8 +128,9 @@ final class ReportExchange implements AutoCloseable {
 
     private Mono<Void> serve(Connection caller) {
         String prefix = prefixOf(config.id());
-        Flux<String> lines =
-                Flux.interval(SEND_INTERVAL).onBackpressureDrop().map(tick -> prefix + own.encode() + "\n");
+        Flux<String> lines = Flux.interval(SEND_INTERVAL)
+                .onBackpressureDrop()
+                .map(tick -> prefix + own.current().encode() + "\n");
         // The caller's first bytes show whether it uses TLS.
         return caller.inbound()
                 .receive()
@@ -135,7 +154,7 @@ final class ReportExchange implements AutoCloseable {
                     if (!line.startsWith(prefix)) {
                         throw new IllegalArgumentException("it has another id, ensemble, consensus or release");
                     }
-                    received.put(peer, Report.decode(peer, line.substring(prefix.length())));
+                    received.put(peer, new DatedReport(Report.decode(peer, line.substring(prefix.length()))));
                 })
                 .doOnError(failure -> logOnce(
                         peer,
@@ -143,7 +162,7 @@ final class ReportExchange implements AutoCloseable {
                 .onErrorComplete()
                 .doOnComplete(() -> received.remove(peer))
                 .then(Mono.delay(REDIAL_DELAY))
-                .repeat(() -> own.phase() != Phase.INSTALLED)
+                .repeat(() -> own.report().phase() != Phase.INSTALLED)
                 .subscribe();
     }
 
@@ -173,7 +192,7 @@ final class ReportExchange implements AutoCloseable {
     }
 
     private void logOnce(PeerId peer, String failure) {
-        if (own.phase() != Phase.INSTALLED && !failure.equals(loggedFailures.put(peer, failure))) {
+        if (own.report().phase() != Phase.INSTALLED && !failure.equals(loggedFailures.put(peer, failure))) {
             LOG.info("No take-over report from peer {} at {}", peer, failure);
         }
     }
