@@ -219,6 +219,7 @@ public final class Main {
                     .onHeapExhausted(process::onHeapExhausted)
                     .waitingForSpace()
                     .start()
+                    .transform(takeOver::retryWhilePortsAreTaken)
                     .block();
         } catch (ConfigException invalid) {
             return printError(oneLine(invalid), WRONG_CONFIGURATION);

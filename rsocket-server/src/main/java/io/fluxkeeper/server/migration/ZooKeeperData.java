@@ -77,7 +77,7 @@ final class ZooKeeperData {
         }
     }
 
-    private static long newestZxid(List<Path> files, String prefix) {
+    static long newestZxid(List<Path> files, String prefix) {
         return files.isEmpty() ? 0 : zxidOf(files.get(files.size() - 1), prefix);
     }
 

@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,8 @@ public record ZooKeeperFence(Path logDir) {
 
     private static final String TEXT =
             "Fluxkeeper keeps ZooKeeper from starting with this file. Deleting it can lose writes; see the manual.\n";
+
+    private static final Pattern NEWEST_LOG = Pattern.compile("(?m)^newest log: ([0-7]\\p{XDigit}{15})$");
 
     /** How far the take-over has come on this machine. It is the file's last line. */
     public enum Stage {
@@ -60,11 +65,44 @@ public record ZooKeeperFence(Path logDir) {
                 .orElseThrow(() -> new IOException(file() + " is damaged"));
     }
 
+    /**
+     * Fails if ZooKeeper has logged a transaction since it was fenced. With Netty, a starting server lists its logs
+     * before it opens its ports, so it can look stopped and still miss the fence. Each run starts a new log.
+     */
+    public void requireUnbroken() throws IOException {
+        if (newestLog() > newestLogWhenFenced()) {
+            throw new IOException(
+                    "ZooKeeper has accepted writes since it was fenced, and the take-over would lose them");
+        }
+    }
+
+    private long newestLog() throws IOException {
+        return ZooKeeperData.newestZxid(ZooKeeperData.files(directory(), ZooKeeperData.LOG), ZooKeeperData.LOG);
+    }
+
+    private long newestLogWhenFenced() throws IOException {
+        Matcher line = NEWEST_LOG.matcher(Files.readString(file(), StandardCharsets.ISO_8859_1));
+        if (!line.find()) {
+            throw new IOException(file() + " is damaged");
+        }
+        return Long.parseLong(line.group(1), 16);
+    }
+
+    /** Returns the sentences to append to a message about an unfinished take-over; empty if there is no fence. */
+    public String wayBack() {
+        return Files.exists(file())
+                ? ". ZooKeeper is fenced. To go back before any peer has served, stop all peers, empty their data directories, delete "
+                        + file() + " on every server, and start ZooKeeper"
+                : "";
+    }
+
     /** Creates or replaces the file, atomically and durably. */
     public void write(Stage stage) throws IOException {
+        long newest = Files.exists(file()) ? newestLogWhenFenced() : newestLog();
+        String text = TEXT + "newest log: " + HexFormat.of().toHexDigits(newest) + "\n" + stage + "\n";
         Path unfinished = directory().resolve("fluxkeeper.unfinished");
         Files.deleteIfExists(unfinished);
-        Files.writeString(unfinished, TEXT + stage + "\n", StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        Files.writeString(unfinished, text, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
         Files.move(unfinished, file(), StandardCopyOption.ATOMIC_MOVE);
         new DiskFiles(directory()).syncDirectory();
     }

@@ -97,14 +97,13 @@ final class Standby {
     private Report follow() throws IOException, InterruptedException {
         vote = null;
         prepared = null;
-        boolean running = probe.isRunning();
-        if (summary == null || (running && readiness.isCheckDue())) {
+        if (summary == null || (readiness.isCheckDue() && probe.isRunning())) {
             check();
-            running = probe.isRunning();
         } else if (isDue(nextReadNanos)) {
             mirror.catchUp(false);
             nextReadNanos = System.nanoTime() + READ_INTERVAL.toNanos();
         }
+        boolean running = probe.isRunning(); // last, because reading the files can take long
         armed |= running;
         return new Report(config.id(), running ? Phase.RUNNING : Phase.STOPPED, armed, Report.NO_VOTE, mirror.zxid());
     }
@@ -115,9 +114,13 @@ final class Standby {
         mirror.catchUp(false);
         long start = System.nanoTime();
         while (mirror.zxid() < committed) {
+            if (summary != null && !probe.isRunning()) {
+                committed = 0; // a follower has stopped before logging what the other servers had committed
+                return;
+            }
             if (isDue(start + LOG_DELAY_MAX.toNanos())) {
                 throw new IOException("ZooKeeper has committed transactions that are not in " + setup.logDir()
-                        + "; pass the zoo.cfg that it runs with");
+                        + "; pass the zoo.cfg that it runs with, and on an observer leave syncEnabled on");
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
             mirror.catchUp(false);
@@ -136,7 +139,8 @@ final class Standby {
             throw new IOException(zooCfg + " has changed; restart this peer");
         }
         if (!fence.isWritable()) {
-            throw new IOException("this peer's user must be allowed to create " + fence.file());
+            throw new IOException("this peer's user must be allowed to create " + fence.file()
+                    + "; under systemd, also add the directory to ReadWritePaths=");
         }
     }
 
@@ -161,6 +165,7 @@ final class Standby {
     private Report readVote() throws IOException {
         probe.requirePortsFree();
         mirror.catchUp(true);
+        fence.requireUnbroken();
         return new Report(
                 config.id(), Phase.FENCED, armed, setup.observer() ? Report.NO_VOTE : mirror.epoch(), mirror.zxid());
     }
@@ -200,12 +205,12 @@ final class Standby {
         try {
             staging.commit();
         } catch (IOException failure) {
-            throw new StartException("cannot take over: " + Tools.describe(failure) + wayBack(), failure);
+            throw new StartException("cannot take over: " + Tools.describe(failure) + fence.wayBack(), failure);
         }
     }
 
     private void show(Agreement agreement) {
-        String state = agreement.describe() + wayBack();
+        String state = agreement.describe() + fence.wayBack();
         String note = vote != null
                 ? state
                 : state + "; lag " + lagBehind(agreement.newest().zxid()) + ", " + summary;
@@ -226,19 +231,12 @@ final class Standby {
         summary = null;
         prepared = null;
         vote = null;
-        status.show(exchange.publish(Report.of(config.id(), Phase.NOT_READY)).describe() + wayBack());
-        String problem = TerminalOutput.escape(Tools.describe(failure)) + wayBack();
+        status.show(exchange.publish(Report.of(config.id(), Phase.NOT_READY)).describe() + fence.wayBack());
+        String problem = TerminalOutput.escape(Tools.describe(failure)) + fence.wayBack();
         if (!problem.equals(logged)) {
             logged = problem;
             LOG.warn("Take-over: not ready: {}", problem);
         }
-    }
-
-    private String wayBack() {
-        return Files.exists(fence.file())
-                ? ". ZooKeeper is fenced. To go back before any peer has served, stop all peers, empty their data directories, delete "
-                        + fence.file() + " on every server, and start ZooKeeper"
-                : "";
     }
 
     private static boolean isDue(long nanos) {

@@ -14,7 +14,9 @@ import io.fluxkeeper.server.takeover.Report.Phase;
 import io.fluxkeeper.server.tool.Tools;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.netty.ChannelBindException;
+import reactor.util.retry.Retry;
 
 /** The flag {@code --take-over}: delays a peer's start until it can replace the ZooKeeper server beside it. */
 public final class TakeOver {
@@ -29,6 +35,10 @@ public final class TakeOver {
 
     /** The smallest ensemble that has a quorum without one of its peers. */
     private static final int REJOIN_PEERS_MIN = 3;
+
+    private static final Duration PORT_DELAY_MIN = Duration.ofMillis(200);
+    private static final Duration PORT_DELAY_MAX = Duration.ofSeconds(2);
+    private static final int PORT_RETRIES_MAX = 100;
 
     @Option(
             names = "--take-over",
@@ -47,6 +57,8 @@ public final class TakeOver {
 
     /** The fence to mark when the peer serves; null if no take-over is in progress. */
     private @Nullable ZooKeeperFence pending;
+
+    private boolean besideFence;
 
     /** Tells the other peers that the state is installed here; null on those peers. */
     private @Nullable ReportExchange exchange;
@@ -69,7 +81,11 @@ public final class TakeOver {
                 resume(config, file);
                 return config;
             }
+            if (Files.notExists(file)) {
+                throw new IOException(file + " does not exist; if the take-over is over, remove --take-over");
+            }
             ZooKeeperSetup setup = ZooKeeperSetup.read(file, config.id());
+            besideFence = true;
             if (new ZooKeeperFence(setup.logDir()).stage() == Stage.COMPLETE) {
                 return rejoining(config, text);
             }
@@ -128,6 +144,7 @@ public final class TakeOver {
                     Tools.describe(removed));
             return;
         }
+        besideFence = stage != null;
         pending = stage == null || stage == Stage.COMPLETE ? null : fence;
         if (stage == Stage.SOURCE) {
             exchange = new ReportExchange(config, ports);
@@ -135,14 +152,22 @@ public final class TakeOver {
         }
     }
 
-    /** A peer that lost its disk after the take-over may join the others, but must not bootstrap an empty ensemble. */
+    /**
+     * Peers that lost their disks after the take-over must not bootstrap an empty ensemble. Only the first one abstains,
+     * which is enough, so that the others can still bootstrap from a backup that is restored there.
+     */
     private static ServerConfig rejoining(ServerConfig config, ConfigText text) throws IOException {
+        if (!config.id().equals(config.ensemble().firstKey())) {
+            return config;
+        }
         String reason =
                 "the take-over is complete, so ZooKeeper's data is outdated, but " + config.data() + " is empty";
         if (config.ensemble().size() < REJOIN_PEERS_MIN) {
             throw new IOException(reason + "; restore a backup, or remove --take-over");
         }
-        LOG.warn("Waiting for the other peers' data: {}", reason);
+        LOG.warn(
+                "Waiting for the other peers' data: {}. If they do not serve, restore a backup on this peer, or remove --take-over",
+                reason);
         ConfigText founders = new ConfigText();
         founders.set(
                 ConfigKey.FOUND,
@@ -151,6 +176,38 @@ public final class TakeOver {
                         .map(PeerId::toString)
                         .collect(Collectors.joining(",")));
         return ServerConfig.of(text.overlaidBy(founders));
+    }
+
+    /**
+     * Guards the start of a peer beside a fenced server. If ZooKeeper's service is restarted or still enabled, the server
+     * holds its ports while it loads its tree, and only then fails at the fence.
+     */
+    public <T> Mono<T> retryWhilePortsAreTaken(Mono<T> start) {
+        if (!besideFence) {
+            return start;
+        }
+        return Mono.fromRunnable(this::requireUnbrokenFence)
+                .then(start)
+                .retryWhen(Retry.backoff(PORT_RETRIES_MAX, PORT_DELAY_MIN)
+                        .maxBackoff(PORT_DELAY_MAX)
+                        .scheduler(Schedulers.boundedElastic())
+                        .filter(failure -> failure.getCause() instanceof ChannelBindException)
+                        .doBeforeRetry(retry -> LOG.warn(
+                                "{}. Retrying; stop and disable ZooKeeper's service",
+                                retry.failure().getMessage()))
+                        .onRetryExhaustedThrow((spec, last) -> last.failure()));
+    }
+
+    private void requireUnbrokenFence() {
+        ZooKeeperFence fence = pending;
+        if (fence == null) {
+            return;
+        }
+        try {
+            fence.requireUnbroken();
+        } catch (IOException broken) {
+            throw new StartException("cannot take over: " + Tools.describe(broken) + fence.wayBack(), broken);
+        }
     }
 
     /** Whether ZooKeeper has stopped and its clients are waiting for this peer. */

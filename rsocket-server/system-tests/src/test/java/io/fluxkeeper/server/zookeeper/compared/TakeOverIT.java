@@ -10,6 +10,8 @@ import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.zookeeper.RawZooKeeper;
 import io.fluxkeeper.server.zookeeper.compared.TakeOverSite.Port;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -107,7 +109,12 @@ class TakeOverIT {
 
                 site.peer(1).kill();
                 assertFenced(site, 1);
-                site.startPeer(1);
+                // After a reboot, a fenced server holds the port while it loads its tree.
+                try (ServerSocket loading = new ServerSocket()) {
+                    loading.bind(new InetSocketAddress("127.0.0.1", site.port(Port.PLAIN, 1)));
+                    site.startPeer(1);
+                    site.awaitLogs("Retrying; stop and disable ZooKeeper's service");
+                }
                 TakeOverSite.awaitConnected(client);
             }
             site.peer(1).kill();
