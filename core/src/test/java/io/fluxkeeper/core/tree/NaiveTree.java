@@ -631,7 +631,14 @@ public final class NaiveTree {
             int had = entry.permissions();
             boolean creates = (had & Acl.CREATE) != 0;
             boolean writes = creates && (row.owner != 0 || (had & Acl.DELETE) != 0);
-            acl.add(new Acl(creates && top ? Acl.ALL : writes ? had | Acl.WRITE : had, entry.identity()));
+            if (creates && top && entry.identity().equals(Identity.ANYONE)) {
+                return;
+            }
+            boolean hidesHash = above.stream()
+                    .anyMatch(other -> other.identity().scheme().equals("digest")
+                            && !other.identity().equals(entry.identity()));
+            int most = hidesHash ? had | Acl.READ | Acl.WRITE | Acl.DELETE : Acl.ALL;
+            acl.add(new Acl(creates && top ? most : writes ? had | Acl.WRITE : had, entry.identity()));
         }
         row.acl = acl.contains(Acl.OPEN) ? null : acl;
     }
