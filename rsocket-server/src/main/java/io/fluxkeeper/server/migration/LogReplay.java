@@ -71,7 +71,10 @@ final class LogReplay {
 
     /** Whether the tree has passed through the state at this zxid. */
     boolean hasPassed(long zxid) {
-        return zxid <= snapshot || ((int) zxid != 0 && zxid <= epochEnds.getOrDefault(ZooKeeperData.epochOf(zxid), 0L));
+        return zxid <= snapshot
+                || (problem == null
+                        && (int) zxid != 0
+                        && zxid <= epochEnds.getOrDefault(ZooKeeperData.epochOf(zxid), 0L));
     }
 
     /**

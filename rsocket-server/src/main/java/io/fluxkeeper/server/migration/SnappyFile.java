@@ -24,7 +24,7 @@ final class SnappyFile extends InputStream {
     SnappyFile(InputStream in) throws IOException {
         this.in = new DataInputStream(in);
         if (!Arrays.equals(this.in.readNBytes(MAGIC.length), MAGIC)) {
-            throw new IOException("the Snappy header is missing");
+            throw new DamagedFileException("the Snappy header is missing");
         }
         this.in.readLong(); // skip the version and the minimum compatible version
     }
@@ -56,7 +56,7 @@ final class SnappyFile extends InputStream {
             }
             int length = first << 24 | in.readUnsignedByte() << 16 | in.readUnsignedShort();
             if (length < 1 || length > BLOCK_BYTES_MAX) {
-                throw new IOException("invalid Snappy block length: " + length);
+                throw new DamagedFileException("invalid Snappy block length: " + length);
             }
             byte[] packed = in.readNBytes(length);
             if (packed.length < length) {

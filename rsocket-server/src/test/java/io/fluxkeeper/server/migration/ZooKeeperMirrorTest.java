@@ -107,6 +107,23 @@ class ZooKeeperMirrorTest {
     }
 
     @Test
+    void aSnapshotFromTheLeaderIsNoGapWithinAnEpoch() throws IOException {
+        log(1, 2);
+        assertThat(znodes()).isEqualTo(2);
+        snapshot(9);
+        log(10, 1);
+        assertThat(znodes()).isEqualTo(10);
+    }
+
+    @Test
+    void aServerMayStopJustAfterCreatingACompressedSnapshot() throws IOException {
+        log(1, 2);
+        Files.createFile(directory.resolve("version-2/snapshot.1.gz"));
+        Files.createFile(directory.resolve("version-2/snapshot.2.snappy"));
+        assertThat(znodes()).isEqualTo(2);
+    }
+
+    @Test
     void logsRollAndArePurged() throws IOException {
         log(1, 2);
         assertThat(znodes()).isEqualTo(2);
