@@ -1,6 +1,8 @@
 package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -35,6 +37,9 @@ public final class TakeOver {
 
     /** The smallest ensemble that has a quorum without one of its peers. */
     private static final int REJOIN_PEERS_MIN = 3;
+
+    /** Marks a data directory that was empty after the take-over, until the peer has joined an ensemble. */
+    private static final String REJOINING = "take-over.rejoining";
 
     private static final Duration PORT_DELAY_MIN = Duration.ofMillis(200);
     private static final Duration PORT_DELAY_MAX = Duration.ofSeconds(2);
@@ -79,7 +84,7 @@ public final class TakeOver {
             }
             if (staging.hasPeerData()) {
                 resume(config, file);
-                return config;
+                return isStillRejoining(config) ? abstaining(config, text) : config;
             }
             if (Files.notExists(file)) {
                 throw new IOException(file + " does not exist; if the take-over is over, remove --take-over");
@@ -110,6 +115,9 @@ public final class TakeOver {
             SaslService unused = SaslService.of(sasl); // an unusable file must fail while ZooKeeper still runs
         }
         ZooKeeperFence fence = new ZooKeeperFence(setup.logDir());
+        if (fence.stage() == null) {
+            ZooKeeperProbe.requireNewPortsFree(config, setup);
+        }
         try (StatusPort status = new StatusPort(config)) {
             ReportExchange reports = new ReportExchange(config, ports);
 
@@ -160,14 +168,32 @@ public final class TakeOver {
         if (!config.id().equals(config.ensemble().firstKey())) {
             return config;
         }
-        String reason =
-                "the take-over is complete, so ZooKeeper's data is outdated, but " + config.data() + " is empty";
         if (config.ensemble().size() < REJOIN_PEERS_MIN) {
-            throw new IOException(reason + "; restore a backup, or remove --take-over");
+            throw new IOException("the take-over is complete, so ZooKeeper's data is outdated, but " + config.data()
+                    + " is empty; restore a backup, or remove --take-over");
         }
+        DiskFiles data = new DiskFiles(config.data());
+        Files.write(data.path(REJOINING), new byte[0]);
+        data.syncDirectory();
+        return abstaining(config, text);
+    }
+
+    /** The first start creates a journal, so later ones cannot tell by the files alone that the peer is still empty. */
+    private static boolean isStillRejoining(ServerConfig config) throws IOException {
+        Path marker = config.data().resolve(REJOINING);
+        if (!Files.exists(marker) || config.ensemble().size() < REJOIN_PEERS_MIN) {
+            return false;
+        }
+        if (EnsembleFile.readIfIntact(new DiskFiles(config.data())).members() == null) {
+            return true;
+        }
+        Files.delete(marker);
+        return false;
+    }
+
+    private static ServerConfig abstaining(ServerConfig config, ConfigText text) {
         LOG.warn(
-                "Waiting for the other peers' data: {}. If they do not serve, restore a backup on this peer, or remove --take-over",
-                reason);
+                "This peer lost its data after the take-over, and needs the other peers. If they do not serve, restore a backup on this peer, or remove --take-over");
         ConfigText founders = new ConfigText();
         founders.set(
                 ConfigKey.FOUND,

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the addresses and limits of the client and HTTP ports. An absent key means ZooKeeper's default. */
 record PortConversion(SourceSettings source, ConvertedConfig target) {
-    private static final int ADMIN_PORT = 8080;
-    private static final int METRICS_PORT = 7000;
+    static final int ADMIN_PORT = 8080;
+    static final int METRICS_PORT = 7000;
     private static final int CONNECTIONS_PER_ADDRESS = 60;
 
     /** @param ofServerLine the client address in this server's {@code server.N} line, or null */

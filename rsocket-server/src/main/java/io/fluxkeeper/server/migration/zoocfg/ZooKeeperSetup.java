@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of the ZooKeeper server that a peer replaces.
  *
  * @param servers the ids of all servers; empty for a standalone server
+ * @param otherPorts the ports that the server may hold besides its client ports
  * @param converted the ports and access rules, as a peer's keys
  * @param settings the ensemble settings that keep ZooKeeper's behaviour
  * @param warnings the differences that clients may notice
@@ -32,6 +35,7 @@ public record ZooKeeperSetup(
         Path logDir,
         Set<PeerId> servers,
         boolean observer,
+        Set<Integer> otherPorts,
         ConfigText converted,
         Map<String, Long> settings,
         List<String> warnings,
@@ -74,10 +78,27 @@ public record ZooKeeperSetup(
                 logs,
                 ensemble.ids(),
                 ensemble.isObserver(),
+                otherPorts(source, id),
                 target.literals,
                 settings,
                 warnings,
                 target.refusals());
+    }
+
+    private static Set<Integer> otherPorts(SourceSettings source, PeerId id) {
+        Set<Integer> ports = new HashSet<>();
+        Pattern.compile(":(\\d{1,5})")
+                .matcher(source.text("server." + id.value(), ""))
+                .results()
+                .forEach(port -> ports.add(Integer.valueOf(port.group(1))));
+        if (!source.text("admin.enableServer", "true").equals("false")) {
+            ports.add(source.number("admin.serverPort", PortConversion.ADMIN_PORT));
+        }
+        if (source.text("metricsProvider.className") != null) {
+            ports.add(source.number("metricsProvider.httpPort", PortConversion.METRICS_PORT));
+            ports.add(source.number("metricsProvider.httpsPort", 0));
+        }
+        return ports;
     }
 
     private static Map<String, Long> settings(SourceSettings source) {

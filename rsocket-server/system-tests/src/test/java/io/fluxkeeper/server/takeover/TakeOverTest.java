@@ -21,6 +21,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +155,32 @@ class TakeOverTest {
         assertThat(standBy().found()).containsExactly(new PeerId(2), new PeerId(3));
         text.set(ConfigKey.ID, "2");
         assertThat(standBy().found()).hasSize(3);
+    }
+
+    @Test
+    void theEmptyFirstPeerStillAbstainsAfterARestart() throws IOException {
+        new ZooKeeperFence(directory).write(Stage.COMPLETE);
+        text.set(ConfigKey.ENSEMBLE, "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402,3=127.0.0.1:7503:7403");
+        text.set(ConfigKey.ID, "1");
+        Files.createFile(Files.createDirectories(standBy().data()).resolve("journal.1"));
+        assertThat(standBy().found()).containsExactly(new PeerId(2), new PeerId(3));
+    }
+
+    @Test
+    void onlyZooKeeperMayHoldThePeersAdminPort() throws IOException {
+        try (ServerSocket other = new ServerSocket(ports.get(1), 0, InetAddress.getByName("127.0.0.1"))) {
+            text.set(ConfigKey.ADMIN, "127.0.0.1:" + other.getLocalPort());
+            assertThatThrownBy(this::reachWarmUp).hasMessageContaining("cannot listen at 127.0.0.1:" + ports.get(1));
+            Files.writeString(
+                    directory.resolve("zoo.cfg"), "admin.serverPort=" + ports.get(1), StandardOpenOption.APPEND);
+            assertThatThrownBy(this::reachWarmUp).hasMessage("warming up");
+        }
+    }
+
+    private void reachWarmUp() {
+        takeOver.await(ServerConfig.of(text), text, () -> {
+            throw new IllegalStateException("warming up");
+        });
     }
 
     @Test
