@@ -33,7 +33,6 @@ import reactor.util.retry.Retry;
 
 /** The flag {@code --take-over}: delays a peer's start until it can replace the ZooKeeper server beside it. */
 public final class TakeOver {
-    private static final Logger LOG = LoggerFactory.getLogger(TakeOver.class);
 
     /** The smallest ensemble that has a quorum without one of its peers. */
     private static final int REJOIN_PEERS_MIN = 3;
@@ -131,7 +130,7 @@ public final class TakeOver {
             }
         }
         pending = fence;
-        LOG.info("ZooKeeper's last state is installed. Starting the peer");
+        log().info("ZooKeeper's last state is installed. Starting the peer");
     }
 
     /** Handles the flag on a peer that has data: the take-over was interrupted near its end, or is long over. */
@@ -147,9 +146,9 @@ public final class TakeOver {
                                 + " already has data, but ZooKeeper is not fenced, so its data may be newer. To take over, empty the data directory. To serve the peer's data, remove --take-over");
             }
         } catch (IOException removed) {
-            LOG.info(
-                    "Ignoring --take-over: this peer has data, and ZooKeeper's files cannot be read ({})",
-                    Tools.describe(removed));
+            log().info(
+                            "Ignoring --take-over: this peer has data, and ZooKeeper's files cannot be read ({})",
+                            Tools.describe(removed));
             return;
         }
         besideFence = stage != null;
@@ -192,8 +191,8 @@ public final class TakeOver {
     }
 
     private static ServerConfig abstaining(ServerConfig config, ConfigText text) {
-        LOG.warn(
-                "This peer lost its data after the take-over, and needs the other peers. If they do not serve, restore a backup on this peer, or remove --take-over");
+        log().warn(
+                        "This peer lost its data after the take-over, and needs the other peers. If they do not serve, restore a backup on this peer, or remove --take-over");
         ConfigText founders = new ConfigText();
         founders.set(
                 ConfigKey.FOUND,
@@ -218,9 +217,9 @@ public final class TakeOver {
                         .maxBackoff(PORT_DELAY_MAX)
                         .scheduler(Schedulers.boundedElastic())
                         .filter(failure -> failure.getCause() instanceof ChannelBindException)
-                        .doBeforeRetry(retry -> LOG.warn(
-                                "{}. Retrying; stop and disable ZooKeeper's service",
-                                retry.failure().getMessage()))
+                        .doBeforeRetry(retry -> log().warn(
+                                        "{}. Retrying; stop and disable ZooKeeper's service",
+                                        retry.failure().getMessage()))
                         .onRetryExhaustedThrow((spec, last) -> last.failure()));
     }
 
@@ -249,14 +248,19 @@ public final class TakeOver {
         if (pending != null) {
             try {
                 pending.write(Stage.COMPLETE);
-                LOG.info(
-                        "The take-over is complete. Disable ZooKeeper's service; {} keeps it from starting",
-                        pending.file());
+                log().info(
+                                "The take-over is complete. Disable ZooKeeper's service; {} keeps it from starting",
+                                pending.file());
             } catch (IOException failure) {
-                LOG.warn(
-                        "The take-over is complete, but that cannot be recorded; remove --take-over: {}",
-                        Tools.describe(failure));
+                log().warn(
+                                "The take-over is complete, but that cannot be recorded; remove --take-over: {}",
+                                Tools.describe(failure));
             }
         }
+    }
+
+    /** Not a constant, because this class loads before the configuration is read, and the first logger fixes the log's format. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(TakeOver.class);
     }
 }
