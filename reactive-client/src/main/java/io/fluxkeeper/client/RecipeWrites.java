@@ -6,6 +6,7 @@ import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +37,8 @@ final class RecipeWrites {
 
     /** Sends operations with absolute paths. Creates outside the recipe, and those with an ACL, stay as they are. */
     <T> Mono<T> send(List<Operation> operations, Function<List<Operation>, Mono<T>> write) {
-        List<Operation> inheriting = operations.stream().map(this::inheriting).toList();
+        List<Operation> inheriting = new ArrayList<>(operations);
+        inheriting.replaceAll(this::inheriting);
         if (inheriting.equals(operations)) {
             return write.apply(operations);
         }

@@ -3,7 +3,6 @@ package io.fluxkeeper.client.recipe.support;
 import io.fluxkeeper.client.support.FatalErrors;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -91,9 +90,11 @@ public final class WorkScope {
      * @param stop must complete or fail no later than the end of the session
      */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, Mono<Void> stop) {
-        Mono<T> settled =
-                Mono.firstWithSignal(stopped(), Mono.defer(lease::awaitExpiry)).then(Mono.empty());
-        return until(untilClosing(OverrunDetector.<T>monitor(description, work)), stop, Mono.empty())
+        Mono<T> settled = Mono.defer(() -> holds.get() == STOPPED
+                ? Mono.empty()
+                : Mono.firstWithSignal(stopped(), Mono.defer(lease::awaitExpiry))
+                        .then(Mono.empty()));
+        return new Until<>(untilClosing(OverrunDetector.<T>monitor(description, work)), stop, Until.Then.COMPLETE)
                 .onErrorResume(failure -> settled.then(Mono.error(failure)))
                 .concatWith(settled);
     }
@@ -107,22 +108,11 @@ public final class WorkScope {
             Sinks.Empty<Void> closing = Sinks.empty();
             whenStopped(lease.client()
                     .beforeClose(Mono.fromRunnable(closing::tryEmitEmpty).then(stopped())));
-            return until(
-                    track(FatalErrors.intercept(work, context, closing::tryEmitError)), closing.asMono(), Mono.never());
+            return new Until<>(
+                    track(FatalErrors.intercept(work, context, closing::tryEmitError)),
+                    closing.asMono(),
+                    Until.Then.STAY_OPEN);
         });
-    }
-
-    /**
-     * Cancels the work when {@code signal} terminates. If the signal fails, the result fails with the same error. If
-     * the signal completes, the result continues with {@code then}.
-     */
-    private static <T> Flux<T> until(Flux<T> work, Mono<Void> signal, Mono<T> then) {
-        AtomicReference<Mono<T>> ending = new AtomicReference<>(Mono.empty());
-        // Turn the signal's error into a completion: takeUntilOther would forward it without cancelling the work.
-        return work.takeUntilOther(signal.doOnSuccess(done -> ending.set(then))
-                        .doOnError(failure -> ending.set(Mono.error(failure)))
-                        .onErrorComplete())
-                .concatWith(Mono.defer(ending::get));
     }
 
     /**

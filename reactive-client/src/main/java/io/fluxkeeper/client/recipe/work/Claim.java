@@ -143,7 +143,7 @@ public final class Claim {
         return source.session;
     }
 
-    /** Sets a step that runs once before the claim ends. It does not wait for cancelled work, which may never stop. It must not fail. */
+    /** Sets a step that runs once before the claim of a redelivered element ends. It does not wait for cancelled work, which may never stop. It must not fail. */
     void beforeEnd(Mono<Void> step) {
         Mono<Void> once = step.cache();
         beforeEnd = once;
@@ -174,8 +174,10 @@ public final class Claim {
     /** Runs the work until it ends, exceeds the time limit, or another consumer could get the element. */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, @Nullable Duration timeLimit) {
         Mono<Void> stop = RetryRules.within(timeLimit, lost());
-        Flux<T> attempt =
-                source.lease.requireValid().onErrorMap(expired -> new Lost()).thenMany(scope.run(work, stop));
+        Flux<T> scoped = scope.run(work, stop);
+        Flux<T> attempt = Flux.defer(() -> source.lease.left().isZero()
+                ? source.lease.requireValid().onErrorMap(expired -> new Lost()).thenMany(scoped)
+                : scoped);
         return threads == null ? attempt : attempt.contextWrite(Context.of(WorkThreads.class, threads));
     }
 
@@ -226,26 +228,30 @@ public final class Claim {
     private Mono<Void> finish(Disposition outcome, long delayMillis, long avoidMillis, @Nullable String reason) {
         RecipeOperation.Finish finish = new RecipeOperation.Finish(
                 source.spec.queue().path(), name(), element.token(), outcome, delayMillis, avoidMillis, reason);
-        AtomicBoolean maybeApplied = new AtomicBoolean();
         Mono<Void> once = Mono.defer(() -> terms.ending(finish))
                 .switchIfEmpty(Mono.error(Lost::new))
-                .flatMap(ending -> commit(ending, outcome))
-                .doOnError(OutcomeUnknownException.class, unknown -> maybeApplied.set(true));
+                .flatMap(ending -> commit(ending, outcome));
+        Mono<Void> settled = isRedelivered() ? scope.stopped().and(Mono.defer(() -> beforeEnd)) : scope.stopped();
+        return settled.then(once)
+                .onErrorResume(first -> recover(first, once, outcome))
+                .doOnSuccess(applied -> finished = true);
+    }
+
+    /** Repeats the transaction that ends the claim, as long as its failure may pass. */
+    private Mono<Void> recover(Throwable first, Mono<Void> once, Disposition outcome) {
+        AtomicBoolean maybeApplied = new AtomicBoolean(first instanceof OutcomeUnknownException);
         // A commit write may exceed a quota that concerns no other element, so it must not keep its slot.
         Predicate<Throwable> mayPass =
                 failure -> mayPass(failure) || outcome != Disposition.DONE && QuotaWait.isExceeded(failure);
-        return scope.stopped()
-                .and(Mono.defer(() -> beforeEnd))
-                .then(once)
-                .onErrorResume(
-                        mayPass,
-                        first -> once.retryWhen(RetryPolicy.of("finishing the element " + path())
-                                .filter(mayPass)))
-                .onErrorComplete(failure -> failure instanceof Lost
+        Mono<Void> repeated = mayPass.test(first)
+                ? once.doOnError(OutcomeUnknownException.class, unknown -> maybeApplied.set(true))
+                        .retryWhen(RetryPolicy.of("finishing the element " + path())
+                                .filter(mayPass))
+                : Mono.error(first);
+        return repeated.onErrorComplete(failure -> failure instanceof Lost
                         && maybeApplied.get()
                         && !source.lease.left().isZero())
-                .onErrorMap(OwnZnodes::isSessionOver, over -> new Lost())
-                .doOnSuccess(applied -> finished = true);
+                .onErrorMap(OwnZnodes::isSessionOver, over -> new Lost());
     }
 
     private Mono<Void> commit(List<Operation> ending, Disposition outcome) {

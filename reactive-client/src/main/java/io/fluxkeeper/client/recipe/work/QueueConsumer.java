@@ -223,11 +223,7 @@ public final class QueueConsumer {
         return claim.data()
                 .flatMapMany(data -> claim.<R>run(() -> work.apply(data.orElse(null)), rules.timeLimit()))
                 .collectList()
-                .flatMap(results -> claim.done()
-                        .doFirst(() -> undelivered.addAndGet(results.size()))
-                        .doOnError(notRemoved -> undelivered.addAndGet(-results.size()))
-                        .thenReturn(results))
-                .doOnNext(results -> failuresInARow.set(0))
+                .flatMap(results -> remove(claim, results))
                 .onErrorResume(
                         why -> !(why instanceof Claim.Lost),
                         why -> unlessShuttingDown(claim, why).then(Mono.defer(() -> {
@@ -235,6 +231,15 @@ public final class QueueConsumer {
                             return countFailure(claim, why).then(Mono.empty());
                         })))
                 .flatMapIterable(results -> results);
+    }
+
+    private <R> Mono<List<R>> remove(Claim claim, List<R> results) {
+        undelivered.addAndGet(results.size());
+        Mono<Void> removed = claim.done().doOnSuccess(done -> failuresInARow.set(0));
+        return results.isEmpty()
+                ? removed.then(Mono.empty())
+                : removed.doOnError(notRemoved -> undelivered.addAndGet(-results.size()))
+                        .thenReturn(results);
     }
 
     /** A shutdown makes healthy jobs fail. Such a job keeps its slot, so that no others follow it, and is given back in the end. */
