@@ -121,18 +121,7 @@ final class QueuePlan {
             return; // the consumer has left since its peer asked
         }
         requireConsumerPermissions(queue);
-        QueueScan scan = new QueueScan(steps.tree(), queue);
-        TreeSet<String> candidates = new TreeSet<>(candidates(scan, consumer, count));
-        int limit = count + UNCLAIMABLE_MAX;
-        if (!candidates.stream().allMatch(name -> isClaimable(queue, name))) {
-            candidates.addAll(candidates(scan, consumer, limit));
-        }
-        if (!promoteDue(scan, candidates)) {
-            return; // a more urgent element may be among the rest, which the next transaction promotes
-        }
-        int avoidedMax = steps.plan().hasQueueProgress() ? QueueScan.AVOIDED_MAX : QueueScan.AVOIDED_MAX_V7;
-        List<String> next =
-                scan.offer(candidates, avoidedMax, steps.timeMillis()).take(consumer, limit);
+        List<String> next = choose(new QueueScan(steps.tree(), queue), consumer, count);
         List<OperationResult> claims = steps.plan().results();
         for (String name : next) {
             ZnodePath element = queue.ready().child(name);
@@ -151,6 +140,28 @@ final class QueuePlan {
             throw steps.reject(
                     ErrorCode.BAD_ARGUMENTS, first, Objects.requireNonNull(ElementName.violation(first.name())));
         }
+    }
+
+    /** Returns the elements to try, in order, after making the due ones ready. */
+    private List<String> choose(QueueScan scan, String consumer, int count) {
+        List<String> first = candidates(scan, consumer, count);
+        boolean claimable = true;
+        for (String name : first) {
+            claimable &= isClaimable(scan.queue(), name);
+        }
+        if (claimable && steps.plan().hasQueueProgress() && scan.nextDelayed(null) == null) {
+            return first;
+        }
+        TreeSet<String> candidates = new TreeSet<>(first);
+        int limit = count + UNCLAIMABLE_MAX;
+        if (!claimable) {
+            candidates.addAll(candidates(scan, consumer, limit));
+        }
+        if (!promoteDue(scan, candidates)) {
+            return List.of(); // a more urgent element may be among the rest, which the next transaction promotes
+        }
+        int avoidedMax = steps.plan().hasQueueProgress() ? QueueScan.AVOIDED_MAX : QueueScan.AVOIDED_MAX_V7;
+        return scan.offer(candidates, avoidedMax, steps.timeMillis()).take(consumer, limit);
     }
 
     private List<String> candidates(QueueScan scan, String consumer, int count) {

@@ -31,6 +31,9 @@ public final class RecipeGrowth {
             LockNodeName.prefix(new Zxid(Long.MAX_VALUE), LockKind.SHARED, false) + SequenceNumber.suffix(0);
     private static final String ELEMENT = ElementName.delayed(0, ElementName.prefix(0)) + SequenceNumber.suffix(0);
 
+    private static final ZnodePath CLAIM =
+            QueueLayout.of(ZnodePath.ROOT).claims().child(ELEMENT);
+
     /** Stands for a counter's value or a consumer's name. */
     private static final byte[] NUMBER = new byte[20];
 
@@ -83,7 +86,7 @@ public final class RecipeGrowth {
         return Collections.nCopies(
                 count,
                 new Operation.Create(
-                        QueueLayout.of(queue).claims().child(ELEMENT).value(),
+                        queue.resolve(CLAIM).value(),
                         NUMBER,
                         CreateMode.EPHEMERAL_SEQUENTIAL,
                         null,

@@ -112,6 +112,9 @@ final class OpenRecords {
     private int positionAfter(String label) {
         int low = 0;
         int high = sorted.size();
+        if (high > 0 && sorted.get(high - 1).label.compareTo(label) <= 0) {
+            return high; // queues and recursive deletes go in order
+        }
         while (low < high) {
             int middle = (low + high) >>> 1;
             if (sorted.get(middle).label.compareTo(label) <= 0) {
