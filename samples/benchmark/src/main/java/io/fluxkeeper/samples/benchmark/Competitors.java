@@ -45,7 +45,15 @@ final class Competitors {
                 case ZOOKEEPER -> services.addAll(zooKeeper());
                 case ETCD -> services.add(new ServiceSpec(ETCD, new EtcdLauncher(), Client.ETCD, jar));
                 case TLS -> tls = true;
-                default -> services.add(otherBuild(name));
+                default ->
+                    services.add(
+                            name.startsWith(ServerJvm.PREFIX)
+                                    ? new ServiceSpec(
+                                            name,
+                                            FluxkeeperLauncher.of(install(name), Client.FLUXKEEPER, heap, consensus),
+                                            Client.FLUXKEEPER,
+                                            jar)
+                                    : otherBuild(name));
             }
         }
         FluxkeeperLauncher launcher = ownLauncher(Client.FLUXKEEPER);
