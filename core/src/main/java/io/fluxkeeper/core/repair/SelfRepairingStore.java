@@ -293,6 +293,11 @@ public final class SelfRepairingStore implements StateStore {
     }
 
     @Override
+    public long reclaimCost() {
+        return store.reclaimCost();
+    }
+
+    @Override
     public boolean idleStep() {
         return rewrite == null && store.idleStep();
     }

@@ -13,11 +13,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a reader take any time over a checkpoint. MVStore reuses no space while a version is pinned, so the state file would grow with every commit. Once commits begin, the unread rows are therefore copied to a temporary file, and the version is released once all are copied. Used only by the store thread.
+ * Lets a reader take any time over a checkpoint. MVStore reuses no space while a version is pinned, so the state file would grow with every commit. Once the commits amount to half of the state, the unread rows are therefore copied to a temporary file, and the version is released once all are copied. Used only by the store thread.
  */
 final class SpoolingPin implements StateStore.Pin {
 
-    /** Commits of this total size are tolerated without a copy. */
+    /** Commits of this total size are tolerated without a copy, however small the state is. */
     private static final long TOLERATED_BYTES = 256 << 10;
 
     private static final int CHUNK_BYTES = 256 << 10;
@@ -28,6 +28,7 @@ final class SpoolingPin implements StateStore.Pin {
 
     private @Nullable Iterator<StateChunk> uncopied;
     private long committedBytes;
+    private boolean copyDue;
     private boolean released;
     private boolean closed;
 
@@ -95,14 +96,15 @@ final class SpoolingPin implements StateStore.Pin {
     /** Counts a commit. If the store has had too little idle time for the copy, the commit copies as much as it writes. */
     void beforeCommit(long bytes, long stateBytes) {
         committedBytes += bytes;
-        if (committedBytes > stateBytes / 4) {
+        copyDue |= committedBytes > Math.max(TOLERATED_BYTES, stateBytes / 2);
+        if (committedBytes > stateBytes / 2 + stateBytes / 4) {
             copy(bytes);
         }
     }
 
     /** Copies at least this many bytes if a copy is due, and returns whether another call would copy more. */
     boolean copy(long bytes) {
-        if (released || committedBytes <= TOLERATED_BYTES) {
+        if (released || !copyDue) {
             return false;
         }
         Iterator<StateChunk> rest = uncopied(CHUNK_BYTES);

@@ -56,6 +56,11 @@ public interface StateStore extends AutoCloseable {
         return false;
     }
 
+    /** The bytes of rows that the last search for unreferenced blobs had to read. */
+    default long reclaimCost() {
+        return 0;
+    }
+
     /** Performs one short step of work that would otherwise slow down a later commit. Returns whether more steps remain. */
     default boolean idleStep() {
         return false;

@@ -34,6 +34,7 @@ final class BlobStateStore implements StateStore {
 
     private @Nullable BlobCompaction compaction;
     private long compactAtBytes;
+    private long reclaimCost;
     private boolean hasStagedChanges;
 
     BlobStateStore(StateStore rows, BlobStateStores stores) {
@@ -51,10 +52,16 @@ final class BlobStateStore implements StateStore {
         } else if (!running.step()) {
             compaction = null;
             running.close();
+            reclaimCost = running.rowBytes();
             compactAtBytes = values.retiredBytes()
-                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * running.rowBytes());
+                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * reclaimCost);
         }
         return compaction != null;
+    }
+
+    @Override
+    public long reclaimCost() {
+        return reclaimCost;
     }
 
     private boolean isCompactionDue(boolean force) throws IOException {

@@ -17,12 +17,6 @@ import org.slf4j.LoggerFactory;
 public final class ScrubSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubSchedule.class);
 
-    /** After each step, the scrubber pauses for this multiple of the step's duration. */
-    static final int PAUSE_PER_STEP_FACTOR = 100;
-
-    /** Limits that pause. A step also seems long if the whole process was paused during it. */
-    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
-
     private static final long LAST_CHECK_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final long FILE_CHECK_NANOS = Duration.ofSeconds(5).toNanos();
@@ -37,7 +31,7 @@ public final class ScrubSchedule {
         public static final Settings DEFAULT = new Settings(Duration.ofMinutes(10), 8 << 20);
     }
 
-    private final StoreTasks store;
+    private final StoreThread store;
     private final Scrubber scrubber;
     private final Settings settings;
     private final Timer steps;
@@ -50,7 +44,7 @@ public final class ScrubSchedule {
     /** Whether the next pass should start early, because a file has vanished since the last pass began. */
     private boolean passDue;
 
-    public ScrubSchedule(StoreTasks store, BlobFiles values, Settings settings, PeerMeters meters) {
+    public ScrubSchedule(StoreThread store, BlobFiles values, Settings settings, PeerMeters meters) {
         this.store = store;
         this.settings = settings;
         this.scrubber = new Scrubber(values, finding -> LOG.error("{}", finding));
@@ -110,8 +104,13 @@ public final class ScrubSchedule {
             checkForDeletion(inUse);
         }
         if (isEnabled() && (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass())) {
-            passDue &= scrubber.isInPass();
-            step(inUse);
+            long wait = store.pace().waitNanos();
+            if (wait > 0) {
+                stepAtNanos = now + wait;
+            } else {
+                passDue &= scrubber.isInPass();
+                step(inUse);
+            }
         }
         scheduleNextRun();
     }
@@ -122,9 +121,8 @@ public final class ScrubSchedule {
         long end = System.nanoTime();
         steps.record(end - start, TimeUnit.NANOSECONDS);
         bytes.add(read);
-        long rest = Math.max(
-                Math.min(PAUSE_PER_STEP_FACTOR * (end - start), PAUSE_NANOS_MAX),
-                TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
+        store.pace().stepped(start);
+        long rest = Math.max(store.pace().waitNanos(), TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
         if (!scrubber.isInPass()) {
             passes.increment();
             rest = Math.max(rest, settings.interval().toNanos());

@@ -50,12 +50,6 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /** The checkpoint interval is at most this many times the configured interval. */
     private static final int INTERVAL_STRETCH_MAX = 10;
 
-    /** After a step of work that can wait, the thread rests this many times as long, which leaves the CPU to requests. */
-    private static final int IDLE_STEP_REST = 3;
-
-    /** Compaction looks for unreferenced blobs at least this often, however little is written. */
-    private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(1);
-
     /**
      * When disk space is low, compaction runs after each checkpoint with this delay. The delay gives the journal thread
      * time to trim the journal first.
@@ -96,15 +90,23 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /** The number of znode rows staged since the last checkpoint. */
     private long stagedZnodes;
 
-    private long compactAtNanos = System.nanoTime();
+    private final BackgroundPace pace;
+    private final ReclaimSchedule reclaiming;
 
+    /** Whether the store may have idle steps to run, which only a commit gives it. */
+    private boolean hasIdleWork;
+
+    /** @param rank this peer's position among the members, which gives it its turn for background work */
     public StoreThread(
             StateStore store,
             StateStores files,
             Mailbox mailbox,
             Settings settings,
+            int rank,
             PeerMeters meters,
             PeerFailure failure) {
+        this.pace = new BackgroundPace(rank, System::nanoTime, System::currentTimeMillis);
+        this.reclaiming = new ReclaimSchedule(pace);
         LongAdder rewrites = new LongAdder();
         this.rewriteInputs =
                 new RewriteInputs(mailbox::internal, message -> LOG.warn("{}", message), rewrites::increment);
@@ -125,6 +127,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 "fluxkeeper.store.damaged", "1 if the state file is damaged", () -> this.store.isDamaged() ? 1 : 0);
         meters.counter("fluxkeeper.store.repaired", "Damaged state files that were written again", rewrites::sum);
         thread = new WorkerThread("fluxkeeper-store", this, failure);
+    }
+
+    BackgroundPace pace() {
+        return pace;
     }
 
     public void start() {
@@ -179,7 +185,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
             PurgeErasure.Status status = erasure.step(request, store, blobs);
             switch (status) {
                 case NEEDS_CHECKPOINT -> commit();
-                case NEEDS_COMPACTION -> compactAtNanos = System.nanoTime();
+                case NEEDS_COMPACTION -> reclaiming.request(Duration.ZERO);
                 case ERASED ->
                     LOG.info("Erased the data that was purged up to zxid {} from this peer's files", request.purge());
                 default -> {}
@@ -287,9 +293,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
             if (killed) {
                 return WorkerThread.UNTIL_WOKEN;
             }
-            long rest = parkNanos();
-            long start = System.nanoTime();
-            return store.idleStep() ? Math.min(rest, IDLE_STEP_REST * (System.nanoTime() - start)) : rest;
+            return parkNanos();
         } catch (IOException | RuntimeException | Error broken) {
             failed = true; // after this the store must not be written again
             throw broken;
@@ -315,6 +319,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         store.stage(pendingDelta.delta());
         stagedZnodes += pendingDelta.znodes();
         loggedBytes += pendingDelta.delta().loggedBytes();
+        reclaiming.logged(pendingDelta.delta().loggedBytes());
         if (!uncommitted) {
             uncommitted = true;
             commitAtNanos = System.nanoTime() + intervalNanos();
@@ -369,9 +374,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         lastCommitNanos = System.nanoTime() - start;
         commits.record(Duration.ofNanos(lastCommitNanos));
         uncommitted = store.needsCompaction();
-        long soon = System.nanoTime() + COMPACTION_AFTER_COMMIT.toNanos();
-        if (diskLow.getAsBoolean() && soon - compactAtNanos < 0) {
-            compactAtNanos = soon;
+        hasIdleWork = true;
+        if (diskLow.getAsBoolean()) {
+            reclaiming.request(COMPACTION_AFTER_COMMIT);
         }
         commitAtNanos = System.nanoTime() + intervalNanos();
         if (!store.isRewriting()) {
@@ -382,24 +387,23 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     private long parkNanos() throws IOException {
         commitIfDue();
-        if (compact()) {
-            return 0;
-        }
-        long now = System.nanoTime();
-        return Math.max(1, Math.min(compactAtNanos - now, uncommitted ? commitAtNanos - now : Long.MAX_VALUE));
+        long rest = Math.min(compact(), runIdleStep());
+        return uncommitted ? Math.min(rest, Math.max(1, commitAtNanos - System.nanoTime())) : rest;
     }
 
-    /**
-     * Runs one step of repair or compaction.
-     *
-     * @return whether more steps remain
-     */
-    private boolean compact() throws IOException {
-        boolean force = System.nanoTime() - compactAtNanos >= 0;
-        if (force) {
-            compactAtNanos = System.nanoTime() + COMPACTION_INTERVAL.toNanos();
+    /** Returns the time until the next step. */
+    private long runIdleStep() {
+        if (hasIdleWork && pace.waitNanos() == 0) {
+            long start = pace.now();
+            hasIdleWork = store.idleStep();
+            pace.stepped(start);
         }
-        return store.repairStep() || store.reclaimStep(force);
+        return hasIdleWork ? pace.waitNanos() : WorkerThread.UNTIL_WOKEN;
+    }
+
+    /** Runs one step of repair or compaction if it is due, and returns the time until the next. */
+    private long compact() throws IOException {
+        return store.repairStep() ? 0 : reclaiming.advance(store);
     }
 
     @Override

@@ -192,8 +192,9 @@ public final class RunningPeer implements ReplicaListener {
                 this::failed);
         ReplicaMailbox inputs = loop.mailbox();
 
+        int rank = config.ensemble().headMap(config.id()).size();
         StoreThread store =
-                new StoreThread(opened.store(), opened.stores(), inputs, config.store(), meters, this::failed);
+                new StoreThread(opened.store(), opened.stores(), inputs, config.store(), rank, meters, this::failed);
         store.start();
         closeLater(crash -> crash ? store.kill() : store.stop());
         JournalThread journal = new JournalThread(

@@ -241,6 +241,7 @@ class StoreThreadTest {
                 store,
                 mailbox,
                 settings,
+                0,
                 new PeerMeters(registry, 1),
                 (part, cause) -> failures.add(part + ": " + cause.getMessage()));
         thread.start();

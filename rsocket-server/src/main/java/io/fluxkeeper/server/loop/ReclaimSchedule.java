@@ -1,0 +1,85 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.store.StateStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Decides when the store looks for unreferenced blobs without a reason of its own, and how fast a round runs. Confined to the store thread. */
+final class ReclaimSchedule {
+    private static final long INTERVAL_SECONDS_MIN = 60;
+    private static final long INTERVAL_SECONDS_MAX = 3_600;
+
+    /** A round reads the whole state, so a large state gets fewer rounds. They read this much on average. */
+    private static final long ROW_BYTES_PER_SECOND = 256 << 10;
+
+    /** A round stops resting once the journal has grown by this much, because it must keep up with the writes. */
+    private static final long PACED_LOG_BYTES_MAX = 16 << 20;
+
+    private final BackgroundPace pace;
+    private long roundAtNanos;
+
+    /** Whether disk space or a purge waits for the round at {@link #roundAtNanos}. */
+    private boolean requested;
+
+    private boolean running;
+    private boolean urgent;
+    private long loggedBytes;
+
+    ReclaimSchedule(BackgroundPace pace) {
+        this.pace = pace;
+        this.roundAtNanos = pace.now();
+    }
+
+    /** Asks for a round at full speed, which starts after this delay, or when the current round has ended. */
+    void request(Duration delay) {
+        long at = pace.now() + delay.toNanos();
+        roundAtNanos = requested && roundAtNanos - at < 0 ? roundAtNanos : at;
+        requested = true;
+        urgent = true;
+    }
+
+    void logged(long bytes) {
+        loggedBytes += bytes;
+        urgent |= loggedBytes > PACED_LOG_BYTES_MAX;
+    }
+
+    /** Runs one step if it is due, and returns the time after which to call again. */
+    long advance(StateStore store) throws IOException {
+        if (!running) {
+            startIfDue(store);
+        } else if (urgent || pace.waitNanos() == 0) {
+            step(store);
+        }
+        if (running) {
+            return urgent ? 0 : pace.waitNanos();
+        }
+        return Math.max(0, roundAtNanos - pace.now());
+    }
+
+    private void startIfDue(StateStore store) throws IOException {
+        boolean due = pace.now() - roundAtNanos >= 0;
+        urgent = requested;
+        loggedBytes = 0;
+        if (due) {
+            requested = false;
+            postpone(store);
+        }
+        running = store.reclaimStep(due);
+    }
+
+    private void step(StateStore store) throws IOException {
+        long start = pace.now();
+        running = store.reclaimStep(false);
+        pace.stepped(start);
+        if (!running && !requested) {
+            postpone(store);
+        }
+    }
+
+    private void postpone(StateStore store) {
+        long seconds = Math.min(
+                INTERVAL_SECONDS_MAX, Math.max(INTERVAL_SECONDS_MIN, store.reclaimCost() / ROW_BYTES_PER_SECOND));
+        roundAtNanos = pace.now() + TimeUnit.SECONDS.toNanos(seconds);
+    }
+}

@@ -1,0 +1,59 @@
+package io.fluxkeeper.server.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReclaimScheduleTest {
+    private final FakeStore store = new FakeStore();
+    private long millis;
+
+    /** It is not this peer's turn at time 0. */
+    private final ReclaimSchedule schedule =
+            new ReclaimSchedule(new BackgroundPace(1, () -> millis * 1_000_000, () -> millis));
+
+    @ParameterizedTest
+    @CsvSource({"1, 60", "400, 3", "100000, 1"})
+    void aLargeStateIsSearchedLessOften(long mebibytes, int roundsPerHour) throws IOException {
+        store.roundSteps = 3;
+        store.roundBytes = mebibytes << 20;
+        while (millis < Duration.ofHours(1).toMillis()) {
+            millis += schedule.advance(store) / 1_000_000;
+        }
+        assertThat(store.rounds).isEqualTo(roundsPerHour);
+    }
+
+    @Test
+    void aRoundStopsRestingUnderHeavyWrites() throws IOException {
+        startARoundThatRests();
+        schedule.logged(100 << 20);
+        runUntilItRests();
+        assertThat(store.stepsLeft).isZero();
+    }
+
+    /** The running round has scanned an older checkpoint. */
+    @Test
+    void aRequestHurriesTheCurrentRoundAndGetsANewOne() throws IOException {
+        startARoundThatRests();
+        schedule.request(Duration.ZERO);
+        runUntilItRests();
+        assertThat(store.rounds).isEqualTo(2);
+        assertThat(store.stepsLeft).isZero();
+    }
+
+    private void startARoundThatRests() throws IOException {
+        store.roundSteps = 3;
+        runUntilItRests();
+        assertThat(store.stepsLeft).isEqualTo(3);
+    }
+
+    private void runUntilItRests() throws IOException {
+        for (int steps = 0; schedule.advance(store) == 0; steps++) {
+            assertThat(steps).isLessThan(100);
+        }
+    }
+}
