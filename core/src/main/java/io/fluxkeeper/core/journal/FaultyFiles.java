@@ -29,6 +29,7 @@ public final class FaultyFiles implements FileSystemPort {
     private int forcesUntilFailure = Integer.MAX_VALUE;
     private int deletionsUntilCrash = Integer.MAX_VALUE;
     private int forces;
+    private long bytesWritten;
     private int generation;
     private final Set<String> locked = new HashSet<>();
 
@@ -116,6 +117,10 @@ public final class FaultyFiles implements FileSystemPort {
     /** The number of fsyncs so far, of both files and the directory. */
     public int forces() {
         return forces;
+    }
+
+    public long bytesWritten() {
+        return bytesWritten;
     }
 
     @Override
@@ -307,6 +312,7 @@ public final class FaultyFiles implements FileSystemPort {
 
         @Override
         public void write(long position, ByteBuffer bytes) throws IOException {
+            bytesWritten += bytes.remaining();
             requireAlive();
             long growth = Math.max(0, position + bytes.remaining() - content.size);
             if (growth > freeBytes) {

@@ -30,9 +30,6 @@ final class Checkpointer {
     /** A tree counts as large if it has this many times more znodes than {@code CheckpointBounds.fewRows}. */
     private static final int LARGE_TREE_FACTOR = 32;
 
-    /** While changes trickle, a commit holds one flush, or this fraction of {@code fewRows} if that is more. */
-    private static final int TRICKLE_DIVISOR = 4;
-
     private final ReplicaContext context;
     private final CheckpointBounds bounds;
 
@@ -113,8 +110,7 @@ final class Checkpointer {
         flushedMeta = state.semanticsVersion() >= SemanticsVersion.BLOCKS_AHEAD
                 ? new StateMeta(flushedZxid, chain, state.digest())
                 : null;
-        int rowsMax = Math.min(
-                state.checkpointRowsMax(), trickles() ? bounds.fewRows() / TRICKLE_DIVISOR : Integer.MAX_VALUE);
+        int rowsMax = Math.min(state.checkpointRowsMax(), trickles() ? bounds.fewRows() : Integer.MAX_VALUE);
         fewDueTick = tickIn(FLUSH_MILLIS);
         manyDueTick = tickIn(WAIT_MILLIS);
         effects.add(new ReplicaEffect.FlushRows(
@@ -124,7 +120,7 @@ final class Checkpointer {
 
     /**
      * Whether a large tree is changing at a modest rate. Its changed rows then rarely share a page, so large commits
-     * would save little, and would hold enough pages on the heap to cause long garbage collections. The rate counts
+     * would save little more than those of {@code fewRows}, and would hold enough pages on the heap to cause long garbage collections. The rate counts
      * rather than the number of rows, since the burst after a pause must not cause the next pause.
      */
     private boolean trickles() {

@@ -54,6 +54,9 @@ final class MvStateStore implements StateStore {
      */
     private static final int UNFINISHED_BYTES_MAX = 3 << 20;
 
+    /** An update rewrites each page above its row too. With MVStore's default of 48 keys, those take more bytes than the leaf. */
+    private static final int KEYS_PER_PAGE = 16;
+
     static final String META_MAP = "meta";
     static final String META_KEY = "meta";
 
@@ -152,6 +155,7 @@ final class MvStateStore implements StateStore {
     static MVStore mvStore(StateFile file) {
         MVStore store = new MVStore.Builder()
                 .adoptFileStore(file)
+                .keysPerPage(KEYS_PER_PAGE)
                 .autoCommitDisabled()
                 .autoCommitBufferSize(0)
                 .open();

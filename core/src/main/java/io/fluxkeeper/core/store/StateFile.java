@@ -51,10 +51,10 @@ final class StateFile extends RandomAccessStore {
     private static final int CACHE_MIB = 4;
 
     /**
-     * A full scan empties the page cache after this many reads. It needs each page only once, but MVStore cannot bypass
+     * The page cache is emptied after this many reads. Scans and commits go in key order and need each page only once, but MVStore cannot bypass
      * its cache. Evicting pages one by one is slower, and leaves a weak reference per page for the garbage collector.
      */
-    private static final int SCAN_CACHED_PAGES_MAX = 64;
+    private static final int CACHED_PAGES_MAX = 64;
 
     /**
      * The header key that marks a clean shutdown. If the key is set, MVStore removes it during the next commit and must
@@ -72,7 +72,7 @@ final class StateFile extends RandomAccessStore {
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer reusableBuffer;
     private @Nullable ReadAhead readAhead;
-    private long pagesScanned;
+    private long pagesRead;
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -103,7 +103,7 @@ final class StateFile extends RandomAccessStore {
 
     @Override
     public ByteBuffer readFully(@Nullable SFChunk chunk, long position, int length) {
-        if (readAhead != null && ++pagesScanned % SCAN_CACHED_PAGES_MAX == 0) {
+        if (++pagesRead % CACHED_PAGES_MAX == 0) {
             emptyPageCache();
         }
         try {

@@ -57,18 +57,23 @@ final class StateFileCompactor {
             return;
         }
         int changedBytes = store.getUnsavedMemory();
-        int limit = changedBytes > 0 && !use.isUrgent() ? changedBytes : Integer.MAX_VALUE;
+        if (changedBytes > 0 && !use.isUrgent()) {
+            // Later commits will reuse the free space, and a chunk gets cheaper to rewrite the longer it waits.
+            if (use.isSparse()) {
+                store.compact(100, Math.min(movedBytesMax(use.excess()), Math.max(MOVED_BYTES_MIN, changedBytes)));
+            }
+            return;
+        }
         if (use.excess() > 0 || use.hasHole()) {
-            store.compact(100, movedBytesMax(use.excess(), limit));
+            store.compact(100, movedBytesMax(use.excess()));
         }
         if (use.excess() <= 0 && (walk != null || use.hasHole())) {
-            walk = rewriteFrom(walk == null ? RowPosition.START : walk, movedBytesMax(use.free(), limit));
+            walk = rewriteFrom(walk == null ? RowPosition.START : walk, movedBytesMax(use.free()));
         }
     }
 
-    /** @param limit keeps a small commit small, as long as that is enough to stop the file from growing */
-    private static int movedBytesMax(long wastedBytes, int limit) {
-        return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, Math.min(limit, wastedBytes / 4)));
+    private static int movedBytesMax(long wastedBytes) {
+        return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, wastedBytes / 4));
     }
 
     /**

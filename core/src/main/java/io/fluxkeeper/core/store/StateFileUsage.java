@@ -41,6 +41,11 @@ record StateFileUsage(long file, long state, long inUse, long free) {
         return !isSmall() && file > 2 * state;
     }
 
+    /** Whether the chunks in use are less than half full. */
+    boolean isSparse() {
+        return inUse > 2 * state;
+    }
+
     /** Whether the file is nearing three times the live size, so that compaction must not hold back. */
     boolean isUrgent() {
         return file > 2 * state + state / 2;

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +40,45 @@ class StateFileSizeTest {
                 largest = Math.max(largest, fileBytes(store));
             }
             assertThat(largest).isLessThanOrEqualTo(3 * STATE_BYTES);
+        }
+    }
+
+    /** A leaf of these rows takes 1.5 kB. Compacting half-full chunks doubles that, and half a leaf is allowed for the pages above. */
+    @Test
+    void aScatteredWriteCostsAboutTwoLeavesInTheSteadyState() throws IOException {
+        int rows = 50_000;
+        IntFunction<StateChange> row =
+                i -> put(StateTable.ZNODES, "/instances/instance-" + (rows + i), "v".repeat(160));
+        try (StateStore store = empty()) {
+            write(store, IntStream.range(0, rows).mapToObj(row).toList(), 5_000);
+            write(store, random.ints(15_000, 0, rows).mapToObj(row).toList(), 100);
+            long before = files.bytesWritten();
+
+            write(store, random.ints(5_000, 0, rows).mapToObj(row).toList(), 100);
+
+            assertThat((files.bytesWritten() - before) / 5_000).isLessThan(3_750);
+        }
+    }
+
+    private void write(StateStore store, List<StateChange> changes, int perCommit) throws IOException {
+        for (StateChange change : changes) {
+            store.stage(delta(++zxid, change));
+            if (zxid % perCommit == 0) {
+                store.commit();
+            }
+        }
+    }
+
+    @Test
+    void aReaderNeedsNoCopyWhileLittleChanges() throws IOException {
+        try (StateStore store = filled();
+                StateStore.Pin pin = store.pin()) {
+            List<String> filesBefore = files.list();
+            overwrite(store, 200);
+            store.commit();
+
+            assertThat(store.idleStep()).isFalse();
+            assertThat(files.list()).isEqualTo(filesBefore);
         }
     }
 
@@ -102,9 +143,13 @@ class StateFileSizeTest {
         } while (store.needsCompaction());
     }
 
-    private StateStore filled() throws IOException {
+    private StateStore empty() throws IOException {
         MvStateStores stores = new MvStateStores(files, new PeerId(1));
-        StateStore store = stores.open(stores.receive().finish(StateStoreContract.meta(0)));
+        return stores.open(stores.receive().finish(StateStoreContract.meta(0)));
+    }
+
+    private StateStore filled() throws IOException {
+        StateStore store = empty();
         for (int row = 0; row < ROWS; row++) {
             store.stage(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, value())));
         }
