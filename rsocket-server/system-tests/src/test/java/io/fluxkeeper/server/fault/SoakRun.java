@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,8 @@ class SoakRun {
         System.out.println("-Dsoak.seed=" + SEED + ", in " + directory);
         start();
         fill();
+        List<Integer> logged =
+                ensemble.peers.stream().map(peer -> peer.output().length()).toList();
         CompletableFuture<Void> load = load(random.split()).toFuture();
         var reading = backupReader.scheduleWithFixedDelay(this::readABackupSlowly, 0, 1, TimeUnit.SECONDS);
 
@@ -124,10 +127,29 @@ class SoakRun {
                 damages,
                 backups.get(),
                 brokenBackups.get());
+        List<String> reasons = electionReasons(logged);
+        reasons.forEach(System.out::println);
+        assertThat(reasons)
+                .as("a logged reason for each change of leader")
+                .hasSizeGreaterThanOrEqualTo(leaderChanges(samples.get(0)));
         assertThat(reading.isDone()).as("the backup reader has failed").isFalse();
         assertThat(backups).hasPositiveValue();
         assertThat(samples).allSatisfy(SoakRun::checkPeer);
         assertThat(ensemble.peers).noneMatch(peer -> peer.output().contains("Restarting"));
+    }
+
+    /** The log lines after these offsets in which a peer says why it has left its leader or stepped down, in the order of their times. */
+    private List<String> electionReasons(List<Integer> offsets) {
+        return ensemble.peers.stream()
+                .flatMap(peer ->
+                        peer.output().substring(offsets.get(peer.id - 1)).lines())
+                .filter(Pattern.compile("LOOKING, epoch \\d+: ").asPredicate())
+                .sorted()
+                .toList();
+    }
+
+    private static int leaderChanges(List<Sample> samples) {
+        return (int) samples.stream().map(Sample::epoch).distinct().count() - 1;
     }
 
     private void start() throws IOException {
@@ -286,8 +308,7 @@ class SoakRun {
         checkLevel("MB of live heap", middle, last, Sample::heapMegabytes);
         checkLevel("open files", middle, last, Sample::openFiles);
         Sample end = last.get(last.size() - 1);
-        System.out.println("at the end: " + end + "; changes of leader: "
-                + (samples.stream().map(Sample::epoch).distinct().count() - 1));
+        System.out.println("at the end: " + end + "; changes of leader: " + leaderChanges(samples));
         assertThat(end.passes()).as("scrubber passes").isGreaterThan(last.get(0).passes());
         assertThat(end.rewrites()).as("rewritten state files").isPositive();
     }
