@@ -110,7 +110,7 @@ final class Checkpointer {
         flushedMeta = state.semanticsVersion() >= SemanticsVersion.BLOCKS_AHEAD
                 ? new StateMeta(flushedZxid, chain, state.digest())
                 : null;
-        int rowsMax = Math.min(state.checkpointRowsMax(), trickles() ? bounds.fewRows() : Integer.MAX_VALUE);
+        int rowsMax = Math.min(state.checkpointRowsMax(), trickles() ? 2 * bounds.fewRows() : Integer.MAX_VALUE);
         fewDueTick = tickIn(FLUSH_MILLIS);
         manyDueTick = tickIn(WAIT_MILLIS);
         effects.add(new ReplicaEffect.FlushRows(

@@ -95,7 +95,7 @@ class CheckpointerTest {
         assertThat(peer.folded).as("the rate looks high").isEmpty();
         tick(peer);
 
-        assertThat(peer.folded).hasSize(flushes).allMatch(delta -> delta.rowsMax() == fewRows);
+        assertThat(peer.folded).hasSize(flushes).allMatch(delta -> delta.rowsMax() == 2 * fewRows);
     }
 
     private static void tick(SinglePeerOnDisk peer) throws IOException {

@@ -38,9 +38,24 @@ final class BackgroundPace {
 
     /** Returns 0 if a step may run now, and otherwise the time after which to ask again. */
     long waitNanos() {
-        long sinceTurn = Math.floorMod(timeOfDayMillis.getAsLong() - rank * TURN_MILLIS, TURNS * TURN_MILLIS);
+        long sinceTurn = millisSinceTurn(0);
         long untilTurn = sinceTurn < TURN_MILLIS ? 0 : TURNS * TURN_MILLIS - sinceTurn;
         return Math.max(TimeUnit.MILLISECONDS.toNanos(untilTurn), restUntilNanos - now());
+    }
+
+    /** Shortens a delay so that it ends when a turn of this peer begins. A delay without such a moment stays as it is. */
+    long toTurn(long delayNanos) {
+        long shorter =
+                delayNanos - TimeUnit.MILLISECONDS.toNanos(millisSinceTurn(TimeUnit.NANOSECONDS.toMillis(delayNanos)));
+        return shorter > 0 ? shorter : delayNanos;
+    }
+
+    long untilNextTurnNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(TURNS * TURN_MILLIS - millisSinceTurn(0));
+    }
+
+    private long millisSinceTurn(long afterMillis) {
+        return Math.floorMod(timeOfDayMillis.getAsLong() + afterMillis - rank * TURN_MILLIS, TURNS * TURN_MILLIS);
     }
 
     /** Records a step that has just ended. */

@@ -324,6 +324,11 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
             uncommitted = true;
             commitAtNanos = System.nanoTime() + intervalNanos();
         }
+        if (stagedZnodes > pendingDelta.delta().rowsMax() / 2) {
+            // At the limit itself, all peers would commit at the same moment.
+            long turn = System.nanoTime() + pace.untilNextTurnNanos();
+            commitAtNanos = turn - commitAtNanos < 0 ? turn : commitAtNanos;
+        }
         Zxid ahead = pendingDelta.delta().ahead();
         if (ahead != null) {
             commit();
@@ -351,11 +356,11 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /**
      * Returns the delay until the next checkpoint. When writes are scattered over the tree, a checkpoint rewrites most
      * pages, however few changes it holds. After a slow checkpoint, the delay therefore grows so that checkpoints use
-     * about 2% of this thread's time. The delay stays between one and ten times the configured interval.
+     * about 2% of this thread's time. The delay stays between one and ten times the configured interval, less what it takes to end in this peer's turn.
      */
     private long intervalNanos() {
         long least = settings.commitInterval().toNanos();
-        return Math.min(Math.max(least, COMMIT_SHARE * lastCommitNanos), INTERVAL_STRETCH_MAX * least);
+        return pace.toTurn(Math.min(Math.max(least, COMMIT_SHARE * lastCommitNanos), INTERVAL_STRETCH_MAX * least));
     }
 
     private void commitIfDue() throws IOException {

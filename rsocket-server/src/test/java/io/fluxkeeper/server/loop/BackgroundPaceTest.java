@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,19 @@ class BackgroundPaceTest {
             worked.addAll(working);
         }
         assertThat(worked).hasSize(peers);
+    }
+
+    @Test
+    void checkpointsThatAreDueTogetherBeginInTurnsAndNoLater() {
+        long tenSeconds = 10_000_000_000L;
+        for (millis = 0; millis < 1_000; millis += 7) {
+            long[] delays = IntStream.range(0, 3)
+                    .mapToLong(rank -> pace(rank).toTurn(tenSeconds))
+                    .sorted()
+                    .toArray();
+            assertThat(delays[2]).isLessThanOrEqualTo(tenSeconds);
+            assertThat(List.of(delays[1] - delays[0], delays[2] - delays[1])).containsOnly(250_000_000L);
+        }
     }
 
     @ParameterizedTest
