@@ -45,7 +45,7 @@ public record MemoryBudgets(long heap) {
     /** The budget for the undo log's index and newest records, and for one read of the past. */
     private static final long UNDO_LOG = 8 * MIB;
 
-    /** MVStore's page cache. */
+    /** MVStore's records of its chunks, and the buffers for reading pages. */
     private static final long STORE_CACHE = 4 * MIB;
 
     /** The heap that one changed page of the store takes. */

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.repair;
 import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.RowPage;
+import io.fluxkeeper.core.store.RowScan;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
@@ -254,8 +255,15 @@ public final class SelfRepairingStore implements StateStore {
     }
 
     @Override
-    public Pin pinOnDisk() throws IOException {
-        return rewrite == null ? store.pinOnDisk() : new Unreadable(staged);
+    public RowScan scan(RowScan.Visitor visitor) throws IOException {
+        return rewrite == null ? store.scan(visitor) : RowScan.of(new Unreadable(staged), visitor);
+    }
+
+    @Override
+    public void verifyRoots() throws IOException {
+        if (rewrite == null) {
+            store.verifyRoots();
+        }
     }
 
     @Override

@@ -7,8 +7,10 @@ import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.SegmentCheck;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.RowScan;
+import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.BlobRefCollector;
 import java.io.IOException;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * journal trimming removes it later. The caller sets the pace by how often it calls {@link #step}.
  */
 public final class Scrubber {
-    private static final int STEP_BYTES = 256 << 10;
+    private static final int STEP_BYTES = 128 << 10;
 
     private final BlobFiles values;
     private final Consumer<String> findings;
@@ -89,15 +91,27 @@ public final class Scrubber {
         long step(StateStore inUse) throws IOException;
     }
 
-    private final class Rows implements Phase {
+    private final class Rows implements Phase, RowScan.Visitor {
         private final StateStore store;
         private final BlobRefCollector blobRefs = new BlobRefCollector();
         private final StateDigest digest = new StateDigest();
-        private StateStore.@Nullable Pin pin;
-        private Iterator<StateChunk> chunks = Collections.emptyIterator();
+        private final StateMeta checkpoint;
+        private @Nullable RowScan scan;
 
         Rows(StateStore store) {
             this.store = store;
+            this.checkpoint = store.meta();
+        }
+
+        @Override
+        public void accept(StateTable table, String key, byte[] row) {
+            blobRefs.accept(table, key, row);
+            digest.replace(table, key, null, row);
+        }
+
+        @Override
+        public void retract(StateTable table, String key, byte[] row) {
+            digest.replace(table, key, row, null);
         }
 
         @Override
@@ -113,37 +127,38 @@ public final class Scrubber {
                 Throwable cause = damage instanceof UncheckedIOException ? damage.getCause() : damage;
                 if (cause instanceof DamagedStateException || cause instanceof MalformedBytesException) {
                     store.reportDamage(String.valueOf(cause.getMessage()));
-                } // otherwise the file is being replaced, or its temporary copy is unreadable
+                } // otherwise the file is being replaced
                 end(blobRefs.sortedSoFar());
                 return 0;
             }
         }
 
         private long read() throws IOException {
-            if (pin == null) {
-                pin = store.pinOnDisk();
-                chunks = pin.chunks(STEP_BYTES);
+            if (scan == null) {
+                store.verifyRoots();
+                scan = store.scan(this);
             }
-            if (chunks.hasNext()) {
-                StateChunk chunk = chunks.next();
-                chunk.forEachRow(blobRefs);
-                digest.accept(chunk);
-                return chunk.values().stream().mapToLong(row -> row.length).sum();
+            long bytesBefore = blobRefs.rowBytes();
+            if (!scan.step(STEP_BYTES)) {
+                finish();
             }
-            Zxid applied = pin.meta().applied();
-            if (!applied.equals(Zxid.ZERO) && digest.value() != pin.meta().digest()) {
+            return blobRefs.rowBytes() - bytesBefore;
+        }
+
+        private void finish() throws DamagedStateException {
+            Zxid applied = checkpoint.applied();
+            if (!applied.equals(Zxid.ZERO) && digest.value() != checkpoint.digest()) {
                 throw new DamagedStateException("the checkpoint's rows do not match its digest");
             }
             List<BlobRef> needed = blobRefs.sorted();
             values.damage()
                     .retain(name -> name.zxid() > applied.value() || Collections.binarySearch(needed, name) >= 0);
             end(needed);
-            return 0;
         }
 
         private void end(List<BlobRef> needed) {
-            if (pin != null) {
-                pin.close();
+            if (scan != null) {
+                scan.close();
             }
             phase = new Values(needed.iterator());
         }

@@ -12,7 +12,7 @@ import org.h2.mvstore.type.BasicDataType;
  * length they read, so one flipped bit in a page could exhaust the heap.
  */
 final class CheckedTypes {
-    /** The approximate overhead of an object, for MVStore's page cache accounting. */
+    /** The approximate overhead of an object, for MVStore's estimate of a page's size. */
     private static final int OBJECT_BYTES = 24;
 
     private CheckedTypes() {}

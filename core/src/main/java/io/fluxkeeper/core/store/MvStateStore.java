@@ -15,6 +15,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.Page;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +73,7 @@ final class MvStateStore implements StateStore {
     private final StateFileCompactor compactor;
     private final PendingChanges pending = new PendingChanges();
     private final List<SpoolingPin> readers = new ArrayList<>();
+    private final List<MvRowScan> scans = new ArrayList<>();
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
     private int pins;
     private boolean damageFound;
@@ -183,13 +186,13 @@ final class MvStateStore implements StateStore {
 
     @Override
     public void load(StateVisitor visitor) throws IOException {
-        file.readAhead(true);
+
         try {
             visitAll(visitor);
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();
         } finally {
-            file.readAhead(false);
+            file.forgetReads();
         }
     }
 
@@ -237,6 +240,7 @@ final class MvStateStore implements StateStore {
         if (next != null || needsCompaction()) {
             long sizeBefore = next == null ? file.size() : -1;
             try {
+                scans.removeIf(MvRowScan::isOver);
                 pending.drainTo(this::put);
                 readers.removeIf(SpoolingPin::isClosed);
                 readers.forEach(reader -> reader.beforeCommit(
@@ -266,7 +270,11 @@ final class MvStateStore implements StateStore {
      * Writes an encoded row, or removes it if {@code stored} is null, and returns the previous one.
      */
     private byte @Nullable [] put(StateTable table, String key, byte @Nullable [] stored) {
-        return stored == null ? table(table).remove(key) : table(table).put(key, stored);
+        byte[] before = stored == null ? table(table).remove(key) : table(table).put(key, stored);
+        for (int i = 0; i < scans.size(); i++) {
+            scans.get(i).replaced(table, key, before, stored);
+        }
+        return before;
     }
 
     /** Like {@link #put}, for a file that is not a valid state before {@link #finish}. Keeps the heap use bounded. */
@@ -323,47 +331,63 @@ final class MvStateStore implements StateStore {
         store.commit();
         store.sync();
         checkOpen();
-        file.emptyPageCache();
+
         meta = next;
     }
 
     @Override
     public Pin pin() {
-        return spooling(new VersionPin(() -> {}));
-    }
 
-    private Pin spooling(Pin version) {
         readers.removeIf(SpoolingPin::isClosed);
-        SpoolingPin reader = new SpoolingPin(version, files);
+        SpoolingPin reader = new SpoolingPin(new VersionPin(), files);
         readers.add(reader);
         return reader;
     }
 
-    /**
-     * Opens a second MVStore on the file, so that the checkpoint is read from disk as it would be after a restart.
-     * While the second MVStore is open, this store pins the checkpoint so that its own commits do not overwrite it.
-     */
     @Override
-    public Pin pinOnDisk() throws IOException {
+    public RowScan scan(RowScan.Visitor visitor) {
+        scans.removeIf(MvRowScan::isOver);
+        file.forgetReads();
+        MvRowScan scan = new MvRowScan(tables, meta, visitor, () -> damageFound = true);
+        scans.add(scan);
+        return scan;
+    }
+
+    /** Opens a second MVStore on the file, as a restart would. */
+    @Override
+    public void verifyRoots() throws IOException {
         if (isDeleted()) {
             throw new DamagedStateException("it has been deleted");
         }
-        Pin held = new VersionPin(() -> {});
-        MvStateStore second = start(files, fileName, peer, held::close, file.readOnly());
-        try {
+        try (MvStateStore second = start(files, fileName, peer, () -> {}, file.readOnly())) {
             second.meta = second.readMeta(Integer.MAX_VALUE);
             if (!second.meta.equals(meta)) {
                 throw new DamagedStateException(fileName + " on disk is at zxid " + second.meta.applied()
                         + ", but the last checkpoint was at zxid " + meta.applied());
             }
-            return spooling(second.new VersionPin(() -> {
-                second.store.closeImmediately();
-                held.close();
-            }));
-        } catch (IOException | RuntimeException unreadable) {
-            second.close();
+            for (StateTable table : StateTable.STORED) {
+                Page<String, byte[]> root = table(table).getRootPage();
+                if (root.isSaved()
+                        && !Arrays.deepEquals(
+                                contentOf(root), contentOf(second.table(table).getRootPage()))) {
+                    throw new DamagedStateException("the root page of table " + table + " has changed on disk");
+                }
+            }
+        } catch (RuntimeException | AssertionError unreadable) {
             throw readError(fileName, unreadable);
         }
+    }
+
+    private static Object[] contentOf(Page<String, byte[]> page) {
+        List<Object> content = new ArrayList<>(List.of(page.getTotalCount()));
+        for (int i = 0; i < page.getKeyCount(); i++) {
+            content.add(page.getKey(i));
+            content.add(page.isLeaf() ? page.getValue(i) : page.getChildPagePos(i + 1));
+        }
+        if (!page.isLeaf()) {
+            content.add(page.getChildPagePos(0));
+        }
+        return content.toArray();
     }
 
     @Override
@@ -409,6 +433,7 @@ final class MvStateStore implements StateStore {
         try {
             store.closeImmediately();
             readers.forEach(SpoolingPin::close);
+            scans.forEach(MvRowScan::close);
         } finally {
             lock.close();
         }
@@ -512,11 +537,10 @@ final class MvStateStore implements StateStore {
         private final StateMeta pinned = meta;
         private final MVStore.TxCounter usage = store.registerVersionUsage();
         private final Map<StateTable, MVMap<String, byte[]>> versions = new EnumMap<>(StateTable.class);
-        private final Runnable afterClose;
+
         private boolean closed;
 
-        VersionPin(Runnable afterClose) {
-            this.afterClose = afterClose;
+        VersionPin() {
             pins++;
             long version = store.getCurrentVersion();
             for (StateTable table : StateTable.STORED) {
@@ -548,7 +572,6 @@ final class MvStateStore implements StateStore {
                 if (!store.isClosed()) {
                     store.deregisterVersionUsage(usage);
                 }
-                afterClose.run();
             }
         }
     }

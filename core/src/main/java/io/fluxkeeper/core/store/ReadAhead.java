@@ -4,14 +4,15 @@ import io.fluxkeeper.core.journal.FileSystemPort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * A read-ahead buffer for a file that does not change. The buffer grows while reads are sequential, which saves two
- * system calls per page.
- */
+/** Reads pages into reused arrays, and reads further ahead the longer the reads are sequential. Must be cleared when the file changes. */
 final class ReadAhead {
     private static final int WINDOW_BYTES_MAX = 64 << 10;
 
     private final FileSystemPort.OpenFile file;
+
+    /** The arrays whose length is a power of two, by its logarithm. */
+    private final byte[][] windows = new byte[Integer.SIZE][];
+
     private byte[] window = new byte[0];
     private long windowStart;
 
@@ -19,23 +20,38 @@ final class ReadAhead {
         this.file = file;
     }
 
-    /**
-     * Reads {@code length} bytes at the position, or fewer if the file ends first. The result is a view of the buffer,
-     * and stays valid because each refill allocates a new array.
-     */
+    void clear() {
+        window = new byte[0];
+    }
+
+    /** Reads {@code length} bytes at the position, or fewer if the file ends first. The result is valid until the next read. */
     ByteBuffer read(long position, int length) throws IOException {
         long offset = position - windowStart;
         if (offset >= 0 && offset + length <= window.length) {
             return ByteBuffer.wrap(window).slice((int) offset, length);
         }
         boolean sequential = offset >= 0 && offset <= window.length;
-        try {
-            window = file.read(
-                    position, Math.max(length, sequential ? (int) Math.min(2L * window.length, WINDOW_BYTES_MAX) : 0));
-        } catch (IOException unreadable) {
-            window = file.read(position, length); // retry without read-ahead, which may have hit a bad sector
+        int wanted = Math.max(length, sequential ? Math.min(2 * window.length, WINDOW_BYTES_MAX) : 1);
+        return wanted <= WINDOW_BYTES_MAX && fill(position, wanted)
+                ? ByteBuffer.wrap(window).slice(0, length)
+                : ByteBuffer.wrap(file.read(position, length));
+    }
+
+    private boolean fill(long position, int bytesMin) {
+        int logarithm = Integer.SIZE - Integer.numberOfLeadingZeros(bytesMin - 1);
+        if (windows[logarithm] == null) {
+            windows[logarithm] = new byte[1 << logarithm];
         }
+        clear();
+        try {
+            if (!file.readInto(position, windows[logarithm])) {
+                return false;
+            }
+        } catch (IOException unreadable) {
+            return false; // the bad sector may lie behind the page, so the caller reads that alone
+        }
+        window = windows[logarithm];
         windowStart = position;
-        return ByteBuffer.wrap(window).slice(0, Math.min(length, window.length));
+        return true;
     }
 }

@@ -21,6 +21,10 @@ final class SpoolingPin implements StateStore.Pin {
     private static final long TOLERATED_BYTES = 256 << 10;
 
     private static final int CHUNK_BYTES = 256 << 10;
+
+    /** The copy needs no durability. But if the kernel wrote all of it at once, the journal's fsyncs would wait behind that. */
+    private static final long FORCED_BYTES = 2 << 20;
+
     private static final long FREE_BYTES_MIN = 64 << 20;
 
     private final StateStore.Pin version;
@@ -139,6 +143,9 @@ final class SpoolingPin implements StateStore.Pin {
         BinaryWriter encoded = ChunkCodec.write(chunk);
         spool.write(writePosition, ByteBuffer.allocate(Integer.BYTES).putInt(0, encoded.size()));
         spool.write(writePosition + Integer.BYTES, ByteBuffer.wrap(encoded.array(), 0, encoded.size()));
+        if (writePosition / FORCED_BYTES != (writePosition + encoded.size()) / FORCED_BYTES) {
+            spool.force();
+        }
         writePosition += Integer.BYTES + encoded.size();
     }
 

@@ -45,16 +45,10 @@ final class StateFile extends RandomAccessStore {
     private static final int PAGE_SPLIT_BYTES = 4096;
 
     /**
-     * The page cache size. The cache serves one commit or scan at a time: client reads never reach the store, and pages
-     * that stayed until the next commit would only be copied by the garbage collector.
+     * There is no page cache. Client reads never reach the store, and scans and commits go in key order, so they need each page once. Cached pages
+     * would only be copied by the garbage collector, and would hide damage from the scrubber.
      */
-    private static final int CACHE_MIB = 4;
-
-    /**
-     * The page cache is emptied after this many reads. Scans and commits go in key order and need each page only once, but MVStore cannot bypass
-     * its cache. Evicting pages one by one is slower, and leaves a weak reference per page for the garbage collector.
-     */
-    private static final int CACHED_PAGES_MAX = 64;
+    private static final int CACHE_MIB = 0;
 
     /**
      * The header key that marks a clean shutdown. If the key is set, MVStore removes it during the next commit and must
@@ -71,14 +65,14 @@ final class StateFile extends RandomAccessStore {
     private final FileSystemPort.OpenFile file;
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer reusableBuffer;
-    private @Nullable ReadAhead readAhead;
-    private long pagesRead;
+    private final ReadAhead pages;
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
         // Configured here because MVStore's builder applies these settings only to files that it creates itself.
         super(new HashMap<>(Map.of("pageSplitSize", PAGE_SPLIT_BYTES, "cacheSize", CACHE_MIB)));
         this.file = file;
+        this.pages = new ReadAhead(file);
         init(name, false);
         setSize(file.size());
         if (size() > SMALL_BYTES_MAX && !(file instanceof ReadOnlyFile)) {
@@ -86,14 +80,9 @@ final class StateFile extends RandomAccessStore {
         }
     }
 
-    /** Turns read-ahead on or off. The file must not be written while read-ahead is on. */
-    void readAhead(boolean enabled) {
-        readAhead = enabled ? new ReadAhead(file) : null;
-        emptyPageCache();
-    }
-
-    void emptyPageCache() {
-        setCacheSize(CACHE_MIB); // MVStore empties the cache whenever its size is set
+    /** Makes the next read of a page go to the file. */
+    void forgetReads() {
+        pages.clear();
     }
 
     /** Returns a read-only view, for opening a second store on the same file. */
@@ -103,12 +92,10 @@ final class StateFile extends RandomAccessStore {
 
     @Override
     public ByteBuffer readFully(@Nullable SFChunk chunk, long position, int length) {
-        if (++pagesRead % CACHED_PAGES_MAX == 0) {
-            emptyPageCache();
-        }
+
         try {
             ByteBuffer bytes =
-                    readAhead == null ? ByteBuffer.wrap(file.read(position, length)) : readAhead.read(position, length);
+                    chunk == null ? ByteBuffer.wrap(file.read(position, length)) : pages.read(position, length);
             if (bytes.remaining() < length) {
                 throw new EOFException("the file ends at byte " + (position + bytes.remaining()));
             }
@@ -135,6 +122,7 @@ final class StateFile extends RandomAccessStore {
     @Override
     protected void writeFully(@Nullable SFChunk chunk, long position, ByteBuffer source) {
         int length = source.remaining();
+        pages.clear();
         try {
             if (position == 0 && hasPersistentData()) {
                 file.force();

@@ -69,15 +69,17 @@ public interface StateStore extends AutoCloseable {
     /** Protects the last checkpoint from being overwritten until the returned pin is closed. */
     Pin pin() throws IOException;
 
-    /**
-     * Pins the rows of the last checkpoint, excluding blobs. The returned {@code Pin} reads from the file and bypasses
-     * all caches.
-     *
-     * @throws DamagedStateException if the file is gone, or a restart would not find that checkpoint in it
-     */
-    default Pin pinOnDisk() throws IOException {
-        return pin();
+    /** Starts to visit the rows of the last checkpoint, excluding blobs. */
+    default RowScan scan(RowScan.Visitor visitor) throws IOException {
+        return RowScan.of(pin(), visitor);
     }
+
+    /**
+     * Rereads the parts of the file that this store keeps in memory, which a {@link #scan} therefore does not read.
+     *
+     * @throws DamagedStateException if the file is gone, or a restart would not find the last checkpoint in it
+     */
+    default void verifyRoots() throws IOException {}
 
     /** Opens the last checkpoint for reading, skipping corrupt rows. Close the reader before the next commit. */
     StateSalvage salvage() throws IOException;

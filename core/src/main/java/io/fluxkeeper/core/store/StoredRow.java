@@ -32,11 +32,15 @@ final class StoredRow {
 
     /** Verifies the CRC and returns the value without it. */
     static byte[] decode(StateTable table, String key, byte[] stored) throws DamagedStateException {
+        verify(table, key, stored);
+        return valueOf(stored);
+    }
+
+    static void verify(StateTable table, String key, byte[] stored) throws DamagedStateException {
         if (!isIntact(table, key, stored)) {
             throw new DamagedStateException(
                     "the value of " + table + " '" + table.keyOf(key) + "' failed its checksum");
         }
-        return valueOf(stored);
     }
 
     static boolean isIntact(StateTable table, String key, byte[] stored) {

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.RowScan;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.value.BlobRef;
@@ -25,8 +25,8 @@ final class BlobMarker implements Closeable {
     private final StateDirectory states;
     private final Iterator<String> keptFiles;
     private final BlobRefCollector blobRefs = new BlobRefCollector();
-    private StateStore.Pin pin;
-    private Iterator<StateChunk> chunks;
+    private RowScan scan;
+    private boolean scanning = true;
 
     /** The blobs that the current state references; null until that state has been scanned. */
     private @Nullable List<BlobRef> inUse;
@@ -36,8 +36,7 @@ final class BlobMarker implements Closeable {
     BlobMarker(StateStore store, StateDirectory states) throws IOException {
         this.states = states;
         this.keptFiles = states.kept().iterator();
-        this.pin = store.pin();
-        this.chunks = pin.chunks(CHUNK_BYTES);
+        this.scan = store.scan(blobRefs);
     }
 
     /** Scans one chunk, and returns whether more steps remain. */
@@ -52,8 +51,7 @@ final class BlobMarker implements Closeable {
     }
 
     private boolean readNextChunk() throws IOException {
-        if (chunks.hasNext()) {
-            chunks.next().forEachRow(blobRefs);
+        if (scanning && scan.step(CHUNK_BYTES)) {
             return true;
         }
         inUse = inUse == null ? List.copyOf(blobRefs.sorted()) : inUse;
@@ -63,8 +61,8 @@ final class BlobMarker implements Closeable {
         }
         StateStore next = states.open(keptFiles.next());
         kept = next;
-        pin = next.pin();
-        chunks = pin.chunks(CHUNK_BYTES);
+        scan = next.scan(blobRefs);
+        scanning = true;
         return true;
     }
 
@@ -76,7 +74,7 @@ final class BlobMarker implements Closeable {
         if (inUse == null) {
             throw unreadable;
         }
-        chunks = Collections.emptyIterator();
+        scanning = false;
         return true;
     }
 
@@ -101,7 +99,7 @@ final class BlobMarker implements Closeable {
     public void close() throws IOException {
         try (StateStore closing = kept) {
             kept = null;
-            pin.close();
+            scan.close();
         }
     }
 }

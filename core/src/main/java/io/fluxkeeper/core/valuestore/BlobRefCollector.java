@@ -3,8 +3,8 @@ package io.fluxkeeper.core.valuestore;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.DamagedStateException;
+import io.fluxkeeper.core.store.RowScan;
 import io.fluxkeeper.core.store.StateTable;
-import io.fluxkeeper.core.store.StateVisitor;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.undo.UndoLog;
 import io.fluxkeeper.core.value.BlobRef;
@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the blob references found in the rows of a stored state. */
-public final class BlobRefCollector implements StateVisitor {
+public final class BlobRefCollector implements RowScan.Visitor {
     private final List<BlobRef> refs = new ArrayList<>();
     private long rowBytes;
 
@@ -51,7 +51,7 @@ public final class BlobRefCollector implements StateVisitor {
     }
 
     /** The total size of the rows visited. */
-    long rowBytes() {
+    public long rowBytes() {
         return rowBytes;
     }
 

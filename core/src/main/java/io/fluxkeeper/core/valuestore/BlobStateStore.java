@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.store.RowScan;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
@@ -98,8 +99,13 @@ final class BlobStateStore implements StateStore {
     }
 
     @Override
-    public Pin pinOnDisk() throws IOException {
-        return rows.pinOnDisk();
+    public RowScan scan(RowScan.Visitor visitor) throws IOException {
+        return rows.scan(visitor);
+    }
+
+    @Override
+    public void verifyRoots() throws IOException {
+        rows.verifyRoots();
     }
 
     @Override

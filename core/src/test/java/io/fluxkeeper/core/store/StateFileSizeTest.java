@@ -16,8 +16,6 @@ import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The disk usage of a state file under ongoing writes. */
 class StateFileSizeTest {
@@ -83,14 +81,13 @@ class StateFileSizeTest {
     }
 
     /** The reader takes one small chunk per checkpoint. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSlowReaderGetsItsCheckpointWithoutGrowingTheFile(boolean fromDisk) throws IOException {
+    @Test
+    void aSlowReaderGetsItsCheckpointWithoutGrowingTheFile() throws IOException {
         try (StateStore store = filled()) {
             StateDigest expected = new StateDigest();
             expected.accept(store.read(StateTable.ZNODES, "", Integer.MAX_VALUE));
             List<String> filesBefore = files.list();
-            try (StateStore.Pin pin = fromDisk ? store.pinOnDisk() : store.pin()) {
+            try (StateStore.Pin pin = store.pin()) {
                 Iterator<StateChunk> chunks = pin.chunks(10_000);
                 StateDigest read = new StateDigest();
                 for (int commit = 0; commit < 50; commit++) {

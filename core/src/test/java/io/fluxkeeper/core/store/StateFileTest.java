@@ -79,9 +79,8 @@ class StateFileTest {
                 IntStream.range(100_000, 150_000).mapToObj(Integer::toString).toList();
         keys.forEach(key -> map.put(key, key.getBytes(UTF_8)));
         store.commit();
-        assertThat(file.getCacheSizeUsed()).as("MiB cached by the commit").isPositive();
+        assertThat(file.getCacheSizeUsed()).as("MiB cached by the commit").isZero();
 
-        file.readAhead(true);
         List<String> rows = map.entrySet().stream()
                 .map(row -> row.getKey() + new String(row.getValue(), UTF_8))
                 .toList();
@@ -92,9 +91,9 @@ class StateFileTest {
 
     @Test
     void readingAheadReportsTheEndOfTheFile() {
-        file.readAhead(true);
+        SFChunk chunk = file.createChunk("chunk:1,block:2,len:1");
 
-        assertThatThrownBy(() -> file.readFully((SFChunk) null, file.size() - 10, 11))
+        assertThatThrownBy(() -> file.readFully(chunk, file.size() - 10, 11))
                 .hasMessageContaining("the file ends at byte " + file.size());
     }
 

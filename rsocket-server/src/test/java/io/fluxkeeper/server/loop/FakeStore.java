@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.store.RowScan;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
@@ -11,8 +12,6 @@ import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
 import java.io.IOException;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -82,16 +81,11 @@ public final class FakeStore implements StateStore, StateStores {
     }
 
     @Override
-    public Pin pinOnDisk() {
-        return new Pin() {
+    public RowScan scan(RowScan.Visitor visitor) {
+        return new RowScan() {
             @Override
-            public StateMeta meta() {
-                return new StateMeta(Zxid.ZERO, 0, 0);
-            }
-
-            @Override
-            public Iterator<StateChunk> chunks(int chunkBytes) {
-                return Collections.emptyIterator();
+            public boolean step(int bytes) {
+                return false;
             }
 
             @Override
