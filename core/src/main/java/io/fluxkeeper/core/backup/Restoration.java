@@ -116,7 +116,7 @@ public final class Restoration {
     }
 
     /**
-     * Writes the final state of a service that has stopped for good. No write is lost, so its sessions stay alive.
+     * Writes the final state of a service that has stopped permanently. No write is lost, so its sessions stay alive.
      *
      * @param state a state of the newest semantics version, without a member list; it is read once, and not verified
      * @param timeMillis the time of the state's last transaction

@@ -13,7 +13,6 @@ import io.fluxkeeper.core.replica.session.Attachments.Attachment;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.write.RequestedWrite;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
-import io.fluxkeeper.core.session.ZooKeeperSessions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +35,8 @@ public final class FifoSessions {
 
     void open(Caller caller, ClientRequest.OpenSession request, byte[] password) {
         SessionId session = request.session();
-        byte[] key = session == null ? null : ZooKeeperSessions.keyFor(session, password);
-        if (session != null && key != null) {
-            writes.attach(caller, session, password, key);
+        if (session != null) {
+            writes.attachAtZooKeeperPort(caller, session, password);
         } else {
             writes.open(caller, request, password);
         }

@@ -45,10 +45,8 @@ final class ReadOnlySessions {
         if (state.session(session) == null && session.value() > applied.value() && session.value() < FIRST_ID) {
             return Refused.of(applied, ErrorCode.PEER_BEHIND, "the session is newer than this peer's state");
         }
-        byte[] keys = ZooKeeperSessions.keyFor(session, connect.password());
-        if (keys == null) {
-            keys = SessionKeys.keysForAttach(connect.password(), from.identities(), state.semanticsVersion());
-        }
+        byte[] keys = SessionKeys.keysAtZooKeeperPort(
+                session, connect.password(), from.identities(), state.semanticsVersion());
         if (!state.mayAttach(session, keys)) {
             return Refusals.sessionExpired(applied, session);
         }

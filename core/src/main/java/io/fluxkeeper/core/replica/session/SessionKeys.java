@@ -1,6 +1,8 @@
 package io.fluxkeeper.core.replica.session;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
 import java.io.ByteArrayOutputStream;
@@ -43,6 +45,13 @@ public final class SessionKeys {
         keys.writeBytes(ofPassword(password));
         owners(identities, semanticsVersion).forEach(owner -> keys.writeBytes(ofOwner(password, owner)));
         return keys.toByteArray();
+    }
+
+    /** Like {@link #keysForAttach}, but also accepts ZooKeeper's password for a session that was taken over. */
+    public static byte[] keysAtZooKeeperPort(
+            SessionId session, byte[] password, List<Identity> identities, int semanticsVersion) {
+        byte[] takenOver = ZooKeeperSessions.keyFor(session, password);
+        return takenOver != null ? takenOver : keysForAttach(password, identities, semanticsVersion);
     }
 
     /**

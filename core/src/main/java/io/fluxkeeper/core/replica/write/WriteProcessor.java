@@ -112,8 +112,13 @@ public final class WriteProcessor implements ReplicaProcessor {
         }
     }
 
+    public void attachAtZooKeeperPort(Caller caller, SessionId session, byte[] password) {
+        byte[] keys = SessionKeys.keysAtZooKeeperPort(session, password, caller.identities(), versions.needed());
+        attach(caller, session, password, keys);
+    }
+
     /** Submits the attachment of a session, which succeeds if one of the keys is the session's. */
-    public void attach(Caller caller, SessionId session, byte[] password, byte[] keys) {
+    private void attach(Caller caller, SessionId session, byte[] password, byte[] keys) {
         enqueue(caller, null, 0, true, new Transaction.AttachSession(session, keys), password, Verdict.Cost.NONE);
     }
 
