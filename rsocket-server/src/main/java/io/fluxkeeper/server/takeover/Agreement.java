@@ -62,6 +62,12 @@ record Agreement(Report own, List<Report> all) {
 
     /** Tells the operator what the take-over waits for. */
     String describe() {
+        // A peer installs only after every server is fenced, so the operator has gone back since.
+        if ((own.phase() == Phase.RUNNING || own.phase() == Phase.STOPPED)
+                && !in(Phase.INSTALLED).isEmpty()) {
+            return "not ready: peers " + in(Phase.INSTALLED)
+                    + " hold the state of an earlier take-over; stop them, empty their data directories, and start them again";
+        }
         if (!in(Phase.UNREACHABLE).isEmpty()) {
             return "not ready: peers " + in(Phase.UNREACHABLE) + " are unreachable; start them with --take-over";
         }

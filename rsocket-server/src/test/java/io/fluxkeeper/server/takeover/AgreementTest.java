@@ -67,6 +67,15 @@ class AgreementTest {
                 .containsExactly(Step.JOIN, Step.WAIT, Step.WAIT);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"RUNNING", "STOPPED"})
+    void aPeerThatMissedTheWayBackIsNamed(Phase unfenced) {
+        Report own = report(1, unfenced, 2, 9);
+        assertThat(new Agreement(own, List.of(own, report(2, Phase.INSTALLED, 1, 5))).describe())
+                .startsWith("not ready: peers [2]")
+                .contains("empty their data directories");
+    }
+
     @Test
     void aPreparedStateMustEqualTheInstalledOne() {
         Report own = report(1, Phase.FENCED, 1, 5);
