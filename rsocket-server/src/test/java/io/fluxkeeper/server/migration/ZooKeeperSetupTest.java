@@ -1,7 +1,9 @@
 package io.fluxkeeper.server.migration;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -36,5 +38,18 @@ class ZooKeeperSetupTest {
         ServerConfig peer = ServerConfig.of(text);
         assertThatThrownBy(() -> ZooKeeperSetup.read(file, peer.id()).requireReplaceableBy(peer))
                 .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            maxSessionTimeout=600000000 | sessionTimeoutMillisMax will be 86400000
+            server.1=127.0.0.1:2888:3888:observer server.2=127.0.0.1:2889:3889 | this observer will vote
+            """)
+    void aChangeOfBehaviourIsAnnounced(String lines, String warning) throws IOException {
+        Path file = Files.writeString(directory.resolve("zoo.cfg"), ("dataDir=/data " + lines).replace(' ', '\n'));
+        assertThat(ZooKeeperSetup.read(file, new PeerId(1)).warnings())
+                .singleElement()
+                .asString()
+                .contains(warning);
     }
 }

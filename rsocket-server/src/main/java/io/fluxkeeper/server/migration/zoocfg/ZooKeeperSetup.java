@@ -68,9 +68,12 @@ public record ZooKeeperSetup(
         new AccessConversion(source, target).convert();
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id.value());
         new PortConversion(source, target).convert(ensemble.clientAddress());
-        Map<String, Long> settings = settings(source);
+        Map<String, Long> settings = settings(source, warnings);
         if (source.flag("localSessionsEnabled")) {
             warnings.add("local sessions are in no log, and will expire; they own no ephemeral znodes");
+        }
+        if (ensemble.isObserver()) {
+            warnings.add("this observer will vote until you change that with `fluxkeeper ensemble`");
         }
 
         return new ZooKeeperSetup(
@@ -101,18 +104,22 @@ public record ZooKeeperSetup(
         return ports;
     }
 
-    private static Map<String, Long> settings(SourceSettings source) {
+    private static Map<String, Long> settings(SourceSettings source, List<String> warnings) {
         return Map.ofEntries(
-                withinRange("sessionTimeoutMillisMin", ZooCfg.timeoutMin(source)),
-                withinRange("sessionTimeoutMillisMax", ZooCfg.timeoutMax(source)),
-                withinRange(
+                withinRange("sessionTimeoutMillisMin", ZooCfg.timeoutMin(source), warnings),
+                withinRange("sessionTimeoutMillisMax", ZooCfg.timeoutMax(source), warnings),
+                Map.entry(
                         SettingDefinition.ENFORCE_ACLS,
-                        source.text("skipACL", "no").equals("yes") ? 0 : 1));
+                        source.text("skipACL", "no").equals("yes") ? 0L : 1L));
     }
 
-    private static Map.Entry<String, Long> withinRange(String name, long value) {
+    private static Map.Entry<String, Long> withinRange(String name, long value, List<String> warnings) {
         SettingDefinition setting = Objects.requireNonNull(SettingDefinition.named(name));
-        return Map.entry(name, Math.max(setting.min(), Math.min(setting.max(), value)));
+        long nearest = Math.max(setting.min(), Math.min(setting.max(), value));
+        if (nearest != value) {
+            warnings.add(name + " will be " + nearest + " for new sessions, because " + value + " is out of range");
+        }
+        return Map.entry(name, nearest);
     }
 
     public @Nullable HostPort plainAddress() {
