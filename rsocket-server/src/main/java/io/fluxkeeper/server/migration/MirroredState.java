@@ -37,6 +37,11 @@ public final class MirroredState implements Restoration.Source {
         return conversion.heapBytes();
     }
 
+    /** The size of the large values, which {@link #heapBytes} leaves out. */
+    public long blobBytes() {
+        return conversion.blobBytes();
+    }
+
     /** Whether ZooKeeper logged a digest of this tree. If so, it matches. */
     public boolean hasDigest() {
         return tree.loggedDigest != null;

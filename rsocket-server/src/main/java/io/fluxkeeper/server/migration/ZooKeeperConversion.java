@@ -191,6 +191,11 @@ final class ZooKeeperConversion {
         return sum;
     }
 
+    /** Returns the total size of the values that peers keep only on disk. */
+    long blobBytes() {
+        return blobs.keySet().stream().mapToLong(BlobRef::length).sum();
+    }
+
     Zxid last() {
         return new Zxid(last);
     }

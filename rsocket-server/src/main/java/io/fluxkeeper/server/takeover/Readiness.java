@@ -37,7 +37,7 @@ final class Readiness {
     private final Staging staging;
     private List<String> warnings = List.of();
     private long trialBytes;
-    private long nextCheckNanos = System.nanoTime();
+    private Duration conversion = Duration.ZERO;
     private Duration writeAndLoad = Duration.ZERO;
 
     Readiness(ServerConfig config) {
@@ -63,9 +63,10 @@ final class Readiness {
     String check(ZooKeeperMirror mirror, ZooKeeperSetup setup) throws IOException {
         long start = System.nanoTime();
         MirroredState state = convertWhole(mirror, setup);
-        Duration conversion = Duration.ofNanos(System.nanoTime() - start);
-        long bytes = state.heapBytes();
-        requireRoom(bytes);
+        conversion = Duration.ofNanos(System.nanoTime() - start);
+        long heapBytes = state.heapBytes();
+        long bytes = heapBytes + state.blobBytes();
+        requireRoom(heapBytes, bytes);
         if (bytes > trialBytes * GROWTH_MAX) {
             if (trialBytes == 0) {
                 trial(state); // the first run loads and compiles the code
@@ -73,14 +74,12 @@ final class Readiness {
             writeAndLoad = trial(state);
             trialBytes = bytes;
         }
+        long pause = conversion.plus(writeAndLoad).plus(RECONNECT_TIME).toMillis();
         // A peer whose server is behind writes and loads the state only after the winner has.
-        long pause = conversion
-                .plus(writeAndLoad.multipliedBy(config.isAlone() ? 1 : 2))
-                .plus(RECONNECT_TIME)
-                .toMillis();
+        long longestPause = config.isAlone() ? pause : pause + writeAndLoad.toMillis();
         IntSummaryStatistics timeouts = state.timeouts();
         List<String> found = new ArrayList<>(setup.warnings());
-        if (pause >= timeouts.getMin()) {
+        if (longestPause >= timeouts.getMin()) {
             found.add("the pause may exceed a session's timeout, after which some clients give up their session");
         }
         found.addAll(state.warnings(config.zooKeeperRequestBytesMax()));
@@ -89,19 +88,20 @@ final class Readiness {
                 .filter(warning -> !warnings.contains(warning))
                 .forEach(warning -> LOG.warn("Take-over: {}", TerminalOutput.escape(warning)));
         warnings = found;
-        nextCheckNanos = System.nanoTime() + Math.max(INTERVAL_MIN.toNanos(), conversion.toNanos() * SPACING);
         return state.znodes() + " znodes, " + timeouts.getCount() + " sessions, "
                 + (state.hasDigest() ? "digest matches" : "no digest logged")
                 + ", expected pause " + seconds(pause)
+                + (config.isAlone() ? "" : " (" + seconds(longestPause) + " with a snapshot transfer)")
                 + (timeouts.getCount() == 0 ? "" : ", shortest session timeout " + seconds(timeouts.getMin()))
                 + (found.isEmpty() ? "" : ", warnings in the log: " + found.size());
     }
 
-    boolean isCheckDue() {
-        return System.nanoTime() - nextCheckNanos >= 0;
+    /** How long to wait before the next check. */
+    long intervalNanos() {
+        return Math.max(INTERVAL_MIN.toNanos(), conversion.toNanos() * SPACING);
     }
 
-    private void requireRoom(long treeBytes) throws IOException {
+    private void requireRoom(long treeBytes, long diskBytes) throws IOException {
         long limit = config.replica().treeBytesMax();
         if (limit > 0 && treeBytes >= limit) {
             throw new IOException("the tree takes " + treeBytes + " bytes, but replica.treeBytesMax is " + limit
@@ -109,8 +109,9 @@ final class Readiness {
         }
         if (SplitDirectories.of(new DiskFiles(config.data()), config.journalDirectory())
                         .freeBytes()
-                < config.journal().freeBytesMin() + treeBytes) {
-            throw new IOException("free disk space would fall below journal.freeBytesMin");
+                < config.journal().freeBytesMin() + diskBytes) {
+            throw new IOException("the state needs about " + ((diskBytes >> 20) + 1)
+                    + " MiB of disk space above journal.freeBytesMin; free some space");
         }
     }
 

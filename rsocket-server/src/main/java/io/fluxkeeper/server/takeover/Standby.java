@@ -36,6 +36,7 @@ final class Standby {
     private final Staging staging;
     private final ReportExchange exchange;
     private final StatusPort status;
+    private final PortReservation reservation;
 
     /** The result of the last check; null until one succeeds, and after any failure. */
     private @Nullable String summary;
@@ -48,16 +49,24 @@ final class Standby {
 
     private boolean armed;
     private long committed;
+    private long nextCheckNanos = System.nanoTime();
     private long nextReadNanos = System.nanoTime();
 
     private String logged = "";
 
-    Standby(ServerConfig config, Path zooCfg, ZooKeeperSetup setup, ReportExchange exchange, StatusPort status) {
+    Standby(
+            ServerConfig config,
+            Path zooCfg,
+            ZooKeeperSetup setup,
+            ReportExchange exchange,
+            StatusPort status,
+            PortReservation reservation) {
         this.config = config;
         this.zooCfg = zooCfg;
         this.setup = setup;
         this.exchange = exchange;
         this.status = status;
+        this.reservation = reservation;
         this.fence = new ZooKeeperFence(setup.logDir());
         this.mirror = new ZooKeeperMirror(setup.dataDir(), setup.logDir());
         this.probe = new ZooKeeperProbe(setup);
@@ -97,7 +106,8 @@ final class Standby {
     private Report follow() throws IOException, InterruptedException {
         vote = null;
         prepared = null;
-        if (summary == null || (readiness.isCheckDue() && probe.isRunning())) {
+        reservation.release(); // the operator may have removed the fence
+        if (summary == null || (isDue(nextCheckNanos) && probe.isRunning())) {
             check();
         } else if (isDue(nextReadNanos)) {
             mirror.catchUp(false);
@@ -126,6 +136,7 @@ final class Standby {
             mirror.catchUp(false);
         }
         summary = readiness.check(mirror, setup);
+        nextCheckNanos = System.nanoTime() + readiness.intervalNanos();
     }
 
     /** A reconfiguration may have added a server that no peer would fence. */
@@ -138,6 +149,7 @@ final class Standby {
                 || !now.settings().equals(setup.settings())) {
             throw new IOException(zooCfg + " has changed; restart this peer");
         }
+        PortReservation.requireNewPortsFree(config, now);
         if (!fence.isWritable()) {
             throw new IOException("this peer's user must be allowed to create " + fence.file()
                     + "; under systemd, also add the directory to ReadWritePaths=");
@@ -148,9 +160,10 @@ final class Standby {
         requireUnchangedSetup();
         fence.write(ZooKeeperFence.Stage.FENCED);
         try {
-            probe.requirePortsFree();
+            reservation.acquire(setup);
         } catch (IOException restarted) {
             Files.delete(fence.file()); // safe, because no peer has heard of this fence
+            reservation.release();
             throw restarted;
         }
     }
@@ -163,7 +176,7 @@ final class Standby {
     }
 
     private Report readVote() throws IOException {
-        probe.requirePortsFree();
+        reservation.acquire(setup);
         mirror.catchUp(true);
         fence.requireUnbroken();
         return new Report(

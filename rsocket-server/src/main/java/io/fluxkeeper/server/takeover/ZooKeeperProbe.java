@@ -1,18 +1,15 @@
 package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.server.config.HostPort;
-import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.migration.zoocfg.ZooKeeperSetup;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,30 +49,6 @@ final class ZooKeeperProbe implements AutoCloseable {
             return socket.getInputStream().read() >= 0;
         } catch (IOException failure) {
             return failure instanceof SocketTimeoutException;
-        }
-    }
-
-    /** Proves that the server has stopped. This can make a starting server fail, so call it only behind the fence. */
-    void requirePortsFree() throws IOException {
-        for (HostPort address : setup.clientAddresses()) {
-            requireFree(address, "stop ZooKeeper");
-        }
-    }
-
-    /** Tries the addresses that the peer binds only behind the fence, unless ZooKeeper is going to release them. */
-    static void requireNewPortsFree(ServerConfig peer, ZooKeeperSetup setup) throws IOException {
-        for (HostPort address : Arrays.asList(peer.peers(), peer.admin(), peer.webSocket())) {
-            if (address != null && address.port() != 0 && !setup.otherPorts().contains(address.port())) {
-                requireFree(address, "change the peer's address, or name the port in zoo.cfg if ZooKeeper uses it");
-            }
-        }
-    }
-
-    private static void requireFree(HostPort address, String advice) throws IOException {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(address.host(), address.port()));
-        } catch (SocketException taken) {
-            throw new IOException("cannot listen at " + address + " (" + taken.getMessage() + "); " + advice, taken);
         }
     }
 

@@ -7,16 +7,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.migration.ZooKeeperFence;
 import io.fluxkeeper.server.migration.ZooKeeperFence.Stage;
+import io.fluxkeeper.server.migration.ZooKeeperMirror;
+import io.fluxkeeper.server.migration.zoocfg.ZooKeeperSetup;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.PeerSupervisor;
+import io.fluxkeeper.server.runtime.RunningPeer;
 import io.fluxkeeper.server.takeover.Report.Phase;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -28,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.junit.jupiter.api.AfterEach;
@@ -35,31 +42,35 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import reactor.core.publisher.Mono;
 
 /** Races between a take-over and ZooKeeper's server, which a socket and a few files stand in for. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakeOverTest {
     private final List<Integer> ports = TestPorts.take(2);
-    private final TakeOver takeOver = new TakeOver();
     private final ConfigText text = new ConfigText();
+    private TakeOver takeOver;
 
     @TempDir
     private Path directory;
 
     @BeforeEach
     void configure() throws IOException {
-        Path files = Files.createDirectory(directory.resolve("version-2"));
-        new FileSnap(files.toFile())
-                .serialize(new DataTree(), Map.of(), files.resolve("snapshot.0").toFile(), false);
+        Files.createDirectory(directory.resolve("version-2"));
+        writeSnapshot(new DataTree());
         Path zooCfg = Files.write(
                 directory.resolve("zoo.cfg"),
                 List.of("dataDir=" + directory, "clientPortAddress=127.0.0.1", "clientPort=" + ports.get(0)));
-        new CommandLine(takeOver).parseArgs("--take-over=" + zooCfg);
+        takeOver = new TakeOver(zooCfg, List.of());
         text.set(ConfigKey.DATA, directory.resolve("peer").toString())
                 .set(ConfigKey.ZOOKEEPER_PORT, ports.get(0).toString())
                 .set(ConfigKey.CLIENT, "127.0.0.1:0");
+    }
+
+    private void writeSnapshot(DataTree tree) throws IOException {
+        Path files = directory.resolve("version-2");
+        new FileSnap(files.toFile())
+                .serialize(tree, Map.of(), files.resolve("snapshot.0").toFile(), false);
     }
 
     @AfterEach
@@ -75,17 +86,46 @@ class TakeOverTest {
         return new ServerSocket(ports.get(0), 0, InetAddress.getByName("127.0.0.1"));
     }
 
+    /** Starts the peer as the server's command does, and stops it once it serves. */
+    private Mono<Void> serve(ServerConfig config) {
+        return Mono.fromCallable(() -> new PeerSupervisor(
+                        () -> new RunningPeer(config, takeOver.components(PeerAssembly::new), null, null, () -> {}),
+                        false))
+                .flatMap(peer -> Mono.fromFuture(peer.serving().thenCompose(serving -> {
+                    peer.end(RunningPeer::stop);
+                    return peer.terminated();
+                })));
+    }
+
+    private ServerConfig install() throws IOException {
+        new ZooKeeperFence(directory).write(Stage.FENCED);
+        return standBy();
+    }
+
+    private ServerConfig restartAfterServing() throws IOException {
+        serve(install()).block();
+        takeOver.complete();
+        takeOver = new TakeOver(directory.resolve("zoo.cfg"), List.of());
+        return standBy();
+    }
+
+    private Path writeAsZooKeeper() throws IOException {
+        return Files.createFile(directory.resolve("version-2/log.1"));
+    }
+
+    @Test
+    void aRestartedServerCannotTakeThePortBetweenTheFenceAndThePeersStart() throws IOException {
+        ServerConfig config = install();
+        assertThatThrownBy(() -> listenAsZooKeeper().close()).isInstanceOf(BindException.class);
+        serve(config).block();
+    }
+
     @Test
     void thePeerStartsOnceARestartedServerHasFailedAtTheFence() throws IOException {
-        new ZooKeeperFence(directory).write(Stage.FENCED);
-        ServerConfig config = standBy();
+        ServerConfig config = restartAfterServing();
         try (ServerSocket restarted = listenAsZooKeeper()) {
-            Mono<FluxkeeperServer> start = FluxkeeperServer.builder()
-                    .config(config)
-                    .start()
-                    .doOnError(taken -> assertThatCode(restarted::close).doesNotThrowAnyException());
-            takeOver.retryWhilePortsAreTaken(start)
-                    .flatMap(peer -> peer.ready().then(peer.stop()))
+            takeOver.retryWhilePortsAreTaken(serve(config)
+                            .doOnError(taken -> assertThatCode(restarted::close).doesNotThrowAnyException()))
                     .block();
             assertThat(restarted.isClosed()).isTrue();
         }
@@ -93,13 +133,48 @@ class TakeOverTest {
 
     @Test
     void writesOfAServerThatMissedTheFenceAreNotDropped() throws IOException {
-        ZooKeeperFence fence = new ZooKeeperFence(directory);
-        fence.write(Stage.FENCED);
-        standBy();
-        Files.createFile(directory.resolve("version-2/log.1"));
-        fence.write(Stage.SOURCE);
+        Mono<Void> start = Mono.fromCallable(this::writeAsZooKeeper).then(serve(install()));
+        assertThatThrownBy(takeOver.retryWhilePortsAreTaken(start)::block)
+                .hasMessageContainingAll("accepted writes since it was fenced", "To go back");
+        new ZooKeeperFence(directory).write(Stage.SOURCE);
         assertThatThrownBy(takeOver.retryWhilePortsAreTaken(Mono.empty())::block)
                 .hasMessageContainingAll("accepted writes since it was fenced", "To go back");
+    }
+
+    @Test
+    void writesOfAServerThatOutlastedThePeerAreNotDropped() throws IOException {
+        ServerConfig config = restartAfterServing();
+        writeAsZooKeeper();
+        assertThatThrownBy(takeOver.retryWhilePortsAreTaken(serve(config))::block)
+                .hasMessageContainingAll("accepted writes since it was fenced", "The peers have served too");
+    }
+
+    @Test
+    void aPeerRestartsWithinItsProcessAfterZooKeepersFilesAreDeleted() throws IOException {
+        ServerConfig config = install();
+        takeOver.retryWhilePortsAreTaken(serve(config)).block();
+        Files.delete(new ZooKeeperFence(directory).file());
+        assertThatCode(serve(config)::block).doesNotThrowAnyException();
+    }
+
+    @Test
+    void aPortThatIsTakenDuringTheStandbyPreventsTheFence() throws Exception {
+        text.set(ConfigKey.ADMIN, "127.0.0.1:" + ports.get(1));
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try (ServerSocket other = new ServerSocket()) {
+            Future<ServerConfig> installed;
+            try (ServerSocket server = listenAsZooKeeper()) {
+                installed = thread.submit(this::standBy);
+                answerSrvr(server, 0);
+                other.bind(new InetSocketAddress("127.0.0.1", ports.get(1)));
+                server.accept().close();
+            }
+            await().during(Duration.ofSeconds(1)).until(() -> new ZooKeeperFence(directory).stage() == null);
+            assertThatCode(other::close).doesNotThrowAnyException();
+            serve(installed.get()).block();
+        } finally {
+            thread.shutdownNow();
+        }
     }
 
     @Test
@@ -116,6 +191,7 @@ class TakeOverTest {
                 }
             }
             assertThat(installed).succeedsWithin(Duration.ofSeconds(20));
+            serve(installed.get()).block();
         } finally {
             thread.shutdownNow();
         }
@@ -181,6 +257,29 @@ class TakeOverTest {
         takeOver.await(ServerConfig.of(text), text, () -> {
             throw new IllegalStateException("warming up");
         });
+    }
+
+    private String checkReadiness() throws IOException {
+        ServerConfig config = ServerConfig.of(text);
+        ZooKeeperMirror mirror = new ZooKeeperMirror(directory, directory);
+        mirror.catchUp(false);
+        return new Readiness(config).check(mirror, ZooKeeperSetup.read(directory.resolve("zoo.cfg"), config.id()));
+    }
+
+    @Test
+    void largeValuesCountTowardsTheDiskSpace() throws Exception {
+        DataTree tree = new DataTree();
+        tree.createNode("/large", new byte[1 << 20], ZooDefs.Ids.OPEN_ACL_UNSAFE, 0, -1, 0, 0);
+        writeSnapshot(tree);
+        text.set(ConfigKey.FREE_BYTES_MIN, Files.getFileStore(directory).getTotalSpace() / 1024 + "KiB");
+        assertThatThrownBy(this::checkReadiness).hasMessageContaining("needs about 2 MiB");
+    }
+
+    @Test
+    void theExpectedPauseNamesASnapshotTransferSeparately() throws IOException {
+        assertThat(checkReadiness()).matches(".*expected pause [\\d.]+ s");
+        text.set(ConfigKey.ID, "1").set(ConfigKey.ENSEMBLE, "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402");
+        assertThat(checkReadiness()).matches(".*expected pause [\\d.]+ s \\([\\d.]+ s with a snapshot transfer\\)");
     }
 
     @Test
