@@ -61,6 +61,9 @@ final class Readiness {
      * @throws IOException if a take-over would fail
      */
     String check(ZooKeeperMirror mirror, ZooKeeperSetup setup) throws IOException {
+        if (conversion.isZero()) {
+            convertWhole(mirror, setup); // the first run loads and compiles the code
+        }
         long start = System.nanoTime();
         MirroredState state = convertWhole(mirror, setup);
         conversion = Duration.ofNanos(System.nanoTime() - start);
@@ -69,7 +72,7 @@ final class Readiness {
         requireRoom(heapBytes, bytes);
         if (bytes > trialBytes * GROWTH_MAX) {
             if (trialBytes == 0) {
-                trial(state); // the first run loads and compiles the code
+                trial(state); // a warm-up too
             }
             writeAndLoad = trial(state);
             trialBytes = bytes;
