@@ -17,6 +17,7 @@ import io.fluxkeeper.server.process.SystemdNotifier;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.server.takeover.TakeOver;
+import io.fluxkeeper.server.takeover.TakeOverFlags;
 import io.fluxkeeper.server.tool.Tools;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -150,9 +151,9 @@ public final class Main {
     private int runPeer(String... args) {
         process.surviveReloadSignals();
         Flags flags = new Flags();
-        TakeOver takeOver = new TakeOver();
+        TakeOverFlags takeOverFlags = new TakeOverFlags();
         CommandLine commandLine =
-                new CommandLine(flags).addMixin("takeOver", takeOver).setCaseInsensitiveEnumValuesAllowed(true);
+                new CommandLine(flags).addMixin("takeOver", takeOverFlags).setCaseInsensitiveEnumValuesAllowed(true);
         // Add --help here and not in Flags: the restore command also uses Flags, and already has a help option.
         commandLine
                 .getCommandSpec()
@@ -184,6 +185,7 @@ public final class Main {
             if (offline != null && SystemdNotifier.isExpected()) {
                 return printError(offline, TRY_AGAIN);
             }
+            TakeOver takeOver = takeOverFlags.toTakeOver();
             return run(takeOver.await(config, text, () -> warmUpForTakeOver(config)), takeOver, flags.hasNoFlags());
         } catch (ParameterException invalid) {
             return printError(oneLine(invalid) + " (--help lists all flags)", WRONG_CONFIGURATION);
@@ -215,7 +217,7 @@ public final class Main {
         try {
             server = FluxkeeperServer.builder()
                     .config(config)
-                    .parts(takeOver.isInProgress() ? PeerAssembly::onFreshPorts : parts)
+                    .parts(() -> takeOver.components(parts))
                     .onHeapExhausted(process::onHeapExhausted)
                     .waitingForSpace()
                     .start()
