@@ -51,7 +51,7 @@ class RecipesPageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"reactive-client/docs/recipes.md", "reactive-client/docs/testing.md"})
+    @ValueSource(strings = {"README.md", "reactive-client/docs/recipes.md", "reactive-client/docs/testing.md"})
     void documentedExamplesMatchTheCompiledSource(String page) throws IOException {
         String compiled;
         try (Stream<Path> examples = Files.list(ROOT.resolve("rsocket-server/system-tests/src/test/java/example"))) {
