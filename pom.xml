@@ -42,6 +42,7 @@
     <jna.version>5.19.1</jna.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <ace.version>1.41.0</ace.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>

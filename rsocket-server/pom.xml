@@ -197,6 +197,15 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <targetPath>console/ace</targetPath>
+        <directory>${project.build.directory}/ace</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -210,6 +219,29 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- The console's editor. Only the files that ConsolePage serves are copied, so that applications do not
+               inherit the whole WebJar. -->
+          <execution>
+            <id>console-editor</id>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <phase>generate-resources</phase>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>ace-builds</artifactId>
+                  <version>${ace.version}</version>
+                  <includes>**/LICENSE,**/css/ace.css,%regex[.*src-min-noconflict.(ace|ext-searchbox|mode-(json|properties|xml|yaml)|worker-json)[.]js]</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/ace</outputDirectory>
+            </configuration>
+          </execution>
           <execution>
             <id>license-texts</id>
             <goals>

@@ -50,6 +50,10 @@
       <source>src/package/monitoring/alerts.yml</source>
       <outputDirectory>monitoring</outputDirectory>
     </file>
+    <file>
+      <source>${project.build.directory}/ace/LICENSE</source>
+      <outputDirectory>licenses/server/ace-builds</outputDirectory>
+    </file>
     <!-- Built before this module, which declares a dependency on it for that. -->
     <file>
       <source>../reactive-client/target/fluxkeeper-cli.jar</source>

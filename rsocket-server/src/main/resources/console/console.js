@@ -1,16 +1,17 @@
-// Signs the operator in, switches between views, and dispatches change events.
+// Starts the views, switches between them, and dispatches change events.
 
 import * as changes from "./changes.js";
 import * as clients from "./clients.js";
 import * as load from "./load.js";
 import * as overview from "./overview.js";
 import * as past from "./past.js";
-import { follow, get, signedIn, signIn, UNAUTHORIZED } from "./peer.js";
+import { follow, get } from "./peer.js";
 import * as peers from "./peers.js";
 import * as quotas from "./quotas.js";
 import * as recipes from "./recipes.js";
 import * as route from "./route.js";
 import * as search from "./search.js";
+import { signIn } from "./signin.js";
 import { $, escapeInvisible } from "./text.js";
 import * as tree from "./tree.js";
 import * as undo from "./undo.js";
@@ -25,24 +26,10 @@ const changeStream = new AbortController();
 const polling = new Set(); // the views with a request in flight
 let view = null;
 
-$("sign-in").addEventListener("submit", submitSignIn);
-$("leave").addEventListener("click", () => location.reload());
+signIn().then(start);
 
-async function submitSignIn(event) {
-  event.preventDefault();
-  signIn($("token").value);
-  try {
-    showStatus(await get("status"));
-  } catch (error) {
-    $("sign-in-error").textContent = error.status === UNAUTHORIZED && !$("token").value.includes(":")
-      ? "This token is not valid. Enter the token from the file operator.token in this peer's data directory, or enter an operator's name and token as NAME:TOKEN."
-      : escapeInvisible(error.message);
-    return;
-  }
-  $("token").value = "";
-  $("who").textContent = escapeInvisible("Signed in as " + signedIn());
-  $("sign-in").hidden = true;
-  $("views").hidden = $("leave").hidden = false;
+function start() {
+  $("views").hidden = false;
   [tree, znode, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
   addEventListener("hashchange", navigate);
   navigate();
@@ -102,14 +89,13 @@ function showConnection(state, message) {
 /** Follows the change stream while the page is open. After a reconnect, all displayed data is reloaded. */
 async function listen() {
   for (;;) {
+    // If the token has been revoked, the reloaded page says so, and asks for another.
+    await get("status").then(showStatus, error => error.isAccessDenied && location.reload());
     try {
       await follow("changes", { path: "/" }, changeStream.signal, onChange);
       showConnection("broken", "The change stream ended; reconnecting");
     } catch (error) {
       showConnection("broken", error.message + " Trying again");
-      if (error.isAccessDenied) {
-        location.reload(); // the token is not valid any more
-      }
     }
     await new Promise(resolve => setTimeout(resolve, RETRY_MILLIS));
   }

@@ -1,4 +1,4 @@
-// The HTTP client for the peer that served this page. The token is not stored in a cookie, so other pages cannot use it.
+// The HTTP client for the peer that served this page. The token goes into a header, which other sites cannot make a browser send.
 
 export const UNREACHABLE = 0;
 export const UNAUTHORIZED = 401;
@@ -10,12 +10,9 @@ const TIMEOUT_MILLIS = 35_000;
 
 let token = "";
 
-export function signIn(typed) {
-  token = typed.trim();
+export function useToken(next) {
+  token = next;
 }
-
-/** Returns the name of the signed-in user. */
-export const signedIn = () => (token.includes(":") ? token.slice(0, token.indexOf(":")) : "this peer's operator");
 
 export class HttpError extends Error {
   constructor(status, message, details) {

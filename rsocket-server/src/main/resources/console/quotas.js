@@ -3,7 +3,7 @@
 import { change, list } from "./peer.js";
 import { linkTo } from "./route.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, button, confirmDialog, createElement, reporting } from "./text.js";
+import { $, button, confirmDialog, createElement, dangerButton, reporting } from "./text.js";
 import { number, size } from "./units.js";
 
 const QUOTAS_MAX = 1000;
@@ -24,7 +24,7 @@ export async function refresh() {
     usage(use.bytes, limits.softBytes, limits.hardBytes, size),
     actions(
       button("Edit", `Edit the quota of ${path}`, () => edit(path)),
-      button("Remove …", `Remove the quota of ${path}`, reporting("quotas-error", () => remove(path)))),
+      dangerButton("Remove …", `Remove the quota of ${path}`, reporting("quotas-error", () => remove(path)))),
   ])), "There are no quotas.");
   $("more-quotas").textContent = more ? `Showing the first ${number(items.length)} quotas.` : "";
 }

@@ -74,6 +74,9 @@ export function button(text, label, action) {
   return element;
 }
 
+/** Like button(), for an action that deletes something. */
+export const dangerButton = (text, label, action) => Object.assign(button(text, label, action), { className: "danger" });
+
 /** Replaces only the children that differ, so that polling keeps the focus and the selected text. */
 export function update(parent, children) {
   [...parent.children].slice(children.length).forEach(extra => extra.remove());
@@ -102,13 +105,14 @@ export const reporting = (id, action) => async event => {
 
 /**
  * Shows a confirmation dialog, and resolves to true if the user confirms. The optional `content` is a text or form
- * field to show with the question.
+ * field to show with the question. The button is red, unless the action deletes and overwrites nothing.
  */
-export function confirmDialog(question, confirmLabel, content) {
+export function confirmDialog(question, confirmLabel, content, { destructive = true } = {}) {
   const dialog = $("question");
   const isText = typeof content === "string";
   $("question-text").textContent = escapeInvisible(question);
   $("agree").textContent = confirmLabel;
+  $("agree").classList.toggle("danger", destructive);
   $("shown").hidden = !isText;
   $("shown").textContent = isText ? escapeInvisibleInLines(content) : "";
   $("field").replaceChildren(content instanceof Node ? content : "");
@@ -122,7 +126,7 @@ export function confirmDialog(question, confirmLabel, content) {
 /** Asks for one line of text, and resolves to null if the user cancels. */
 export async function promptDialog(question, confirmLabel, attributes) {
   const field = createElement("input", null, { required: "", autofocus: "", "aria-labelledby": "question-text", ...attributes });
-  const confirmed = await confirmDialog(question, confirmLabel, field);
+  const confirmed = await confirmDialog(question, confirmLabel, field, { destructive: false });
   field.remove();
   return confirmed ? field.value : null;
 }

@@ -2,7 +2,7 @@
 
 import { change, list } from "./peer.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, button, confirmDialog, createElement, escapeInvisible, promptDialog, reporting } from "./text.js";
+import { $, button, confirmDialog, createElement, dangerButton, escapeInvisible, promptDialog, reporting } from "./text.js";
 import { number } from "./units.js";
 
 const USERS_MAX = 1000;
@@ -27,14 +27,14 @@ export async function refresh() {
 
 function userRow({ name, password, tokens, operator }, clients) {
   const total = field => number(clients.reduce((sum, client) => sum + (client[field] ?? 0), 0));
-  const token = program => [program, " ", button("Revoke", `Revoke ${program} of ${name}`, changing(() => revoke(name, program)))];
+  const token = program => [program, " ", dangerButton("Revoke", `Revoke ${program} of ${name}`, changing(() => revoke(name, program)))];
   return row(COLUMNS, [
     createElement("span", [name, " ", operator ? createElement("span", "operator", { class: "badge" }) : ""]),
     password ? "set" : "none", tokens.map(token), number(clients.length), total("watchCount"), total("requests"),
     actions(
       button("Password …", `Set the password of ${name}`, changing(() => setPassword(name))),
       button("New token …", `New token for ${name}`, changing(() => addToken(name))),
-      button("Remove …", `Remove ${name}`, changing(() => remove(name)))),
+      dangerButton("Remove …", `Remove ${name}`, changing(() => remove(name)))),
   ]);
 }
 
@@ -43,7 +43,7 @@ const pageOf = name => "users/" + encodeURIComponent(name);
 
 async function add() {
   const warning = "After you add the first user, only operators may change settings, change the ensemble's members, or list clients.";
-  if (!isFirst || await confirmDialog(warning, "Add user")) {
+  if (!isFirst || await confirmDialog(warning, "Add user", null, { destructive: false })) {
     await change("POST", pageOf($("user-name").value), {}, $("user-password").value);
     $("add-user").reset();
   }

@@ -2,6 +2,7 @@
 // and decides.
 
 import * as acl from "./acl.js";
+import { Editor } from "./editor.js";
 import * as history from "./history.js";
 import * as holders from "./holders.js";
 import { change, CONFLICT, ifUnchanged, NOT_FOUND } from "./peer.js";
@@ -15,6 +16,9 @@ import { decode, download, HEX_BYTES_MAX, hexDump, isJsonDocument, jsonError, lo
 
 const RELOAD_DELAY_MILLIS = 300;
 
+const editor = new Editor("value", "Value", 10);
+const childEditor = new Editor("child-value", "Value of the new child", 3);
+
 let timer = null;
 let selectedPath = null; // the path that the user selected; its znode may still be loading
 let displayedPath = null; // the selected path if its znode has been displayed, otherwise null
@@ -27,7 +31,7 @@ export function start() {
   $("upload").addEventListener("click", () => $("file").click());
   $("file").addEventListener("change", reporting("error", upload));
   $("undo").addEventListener("click", undo);
-  $("value").addEventListener("input", updateButtons);
+  editor.onChange(updateButtons);
   $("create").addEventListener("submit", reporting("create-error", create));
   $("restore-deleted").addEventListener("click", reporting("restore-error", () => openBeforeDeletion(selectedPath)));
   acl.start(reload);
@@ -36,9 +40,9 @@ export function start() {
 
 export const selected = () => selectedPath;
 
-const isEdited = () => loaded !== null && loaded.text !== null && $("value").value !== forField(loaded.text);
+const isEdited = () => loaded !== null && loaded.text !== null && editor.text !== forField(loaded.text);
 
-/** Normalizes line endings as a textarea does. */
+/** Normalizes line endings as the editor does. */
 const forField = text => text.replace(/\r\n?/g, "\n");
 
 /** Restores the znode's original line endings. */
@@ -177,9 +181,10 @@ function fill(znode) {
   $("gone").hidden = true;
   showPath(znode.path);
   $("version").textContent = `version ${znode.stat.version}, ${counted(znode.stat.dataLength, "byte")}`;
-  $("value").value = znode.text ?? hexDump(znode.bytes);
-  $("value").wrap = znode.text === null ? "off" : "soft";
-  $("value").readOnly = znode.text === null || !znode.whole || hasMixedLineEnds(znode.text);
+  editor.show(znode.path, forField(znode.text ?? hexDump(znode.bytes)), {
+    readOnly: znode.text === null || !znode.whole || hasMixedLineEnds(znode.text),
+    wrap: znode.text !== null,
+  });
   $("value-hint").textContent = hint(znode);
   updateButtons();
   showJson(znode.text);
@@ -222,7 +227,7 @@ function showJson(text) {
 
 async function save() {
   const known = loaded;
-  const text = fromField($("value").value, known.text);
+  const text = fromField(editor.text, known.text);
   if (await mayReplace(known, text)) {
     await write(known, text);
   }
@@ -287,7 +292,8 @@ async function removeShown() {
 
 async function create() {
   const path = childOf(loaded.path, $("child").value);
-  await change("POST", "znode", { path }, $("child-value").value);
+  await change("POST", "znode", { path }, childEditor.text);
   $("create").reset();
+  childEditor.show("", "");
   openZnode(path);
 }

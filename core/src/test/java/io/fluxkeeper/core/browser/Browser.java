@@ -69,6 +69,20 @@ public final class Browser implements AutoCloseable {
         call("POST", URI.create(session + "/url"), Map.of("url", page.toString()));
     }
 
+    public void reload() throws IOException, InterruptedException {
+        call("POST", URI.create(session + "/refresh"), Map.of());
+    }
+
+    public void deleteCookies() throws IOException, InterruptedException {
+        devTools("Network.clearBrowserCookies", Map.of());
+    }
+
+    /** Returns the warnings and errors that the browser has logged since the last call. */
+    public List<String> warnings() throws IOException, InterruptedException {
+        return call("POST", URI.create(session + "/se/log"), Map.of("type", "browser"))
+                .findValuesAsText("message");
+    }
+
     /** Runs the script and returns its result. */
     public JsonNode run(String script, Object... args) throws IOException, InterruptedException {
         return call("POST", URI.create(session + "/execute/sync"), Map.of("script", script, "args", args));

@@ -3,18 +3,20 @@ package io.fluxkeeper.server.admin;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * {@code /console}: the web console's static files. They contain no data and need no authentication; the console
  * fetches its data from the other endpoints, with the token that the user enters.
  */
-public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
+public final class ConsolePage implements AdminEndpoint {
     /** The path prefix of the console's scripts and styles. */
     static final String FILES = "/console/";
 
@@ -26,7 +28,22 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"
                     + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private static final String SCRIPT = "text/javascript; charset=utf-8";
+    /** Larger files are sent in parts of this size, so that a client that does not read ties up little memory. */
+    private static final int PART_BYTES = 32 << 10;
+
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
+
+    /** The files of the Ace editor, which the POM copies from its WebJar. */
+    private static final List<String> EDITOR = List.of(
+            "ace.css",
+            "ace.js",
+            "ext-searchbox.js",
+            "mode-json.js",
+            "mode-properties.js",
+            "mode-xml.js",
+            "mode-yaml.js",
+            "worker-json.js");
 
     private static final List<String> MODULES = List.of(
             "acl",
@@ -34,6 +51,7 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
             "chart",
             "clients",
             "console",
+            "editor",
             "health",
             "history",
             "holders",
@@ -46,10 +64,12 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
             "peers",
             "quotas",
             "recipes",
+            "reload",
             "remove",
             "revert",
             "route",
             "search",
+            "signin",
             "stat",
             "table",
             "text",
@@ -60,23 +80,38 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
             "value",
             "znode");
 
-    /** Loads the console's files from the class path, indexed by URL path. */
+    private final Mono<AdminResponse> response;
+
+    /** The file is read at its first request, since most peers never serve the console. */
+    private ConsolePage(String name) {
+        String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1)) + "; charset=utf-8";
+        response = Mono.fromCallable(() -> read(name, type))
+                .subscribeOn(Schedulers.boundedElastic())
+                .cache();
+    }
+
+    /** Returns the console's files, indexed by URL path. */
     public static Map<String, AdminEndpoint> all() {
         Map<String, AdminEndpoint> pages = new TreeMap<>();
-        pages.put("/console", new ConsolePage("text/html; charset=utf-8", read("console.html")));
-        pages.put(FILES + "console.css", new ConsolePage("text/css; charset=utf-8", read("console.css")));
-        MODULES.forEach(name -> pages.put(FILES + name + ".js", new ConsolePage(SCRIPT, read(name + ".js"))));
+        pages.put("/console", new ConsolePage("console.html"));
+        pages.put(FILES + "console.css", new ConsolePage("console.css"));
+        MODULES.forEach(name -> pages.put(FILES + name + ".js", new ConsolePage(name + ".js")));
+        EDITOR.forEach(name -> pages.put(FILES + "ace/" + name, new ConsolePage("ace/" + name)));
         return pages;
     }
 
-    private static byte[] read(String name) {
+    private static AdminResponse read(String name, String type) throws IOException {
         try (InputStream file = ConsolePage.class.getResourceAsStream(FILES + name)) {
             if (file == null) {
                 throw new IllegalStateException("the server jar is incomplete: " + FILES + name + " is missing");
             }
-            return file.readAllBytes();
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
+            byte[] first = file.readNBytes(PART_BYTES);
+            List<byte[]> rest = new ArrayList<>();
+            for (byte[] part = file.readNBytes(PART_BYTES); part.length > 0; part = file.readNBytes(PART_BYTES)) {
+                rest.add(part);
+            }
+            return new AdminResponse(
+                    HttpResponseStatus.OK, type, first, rest.isEmpty() ? null : Flux.fromIterable(rest));
         }
     }
 
@@ -93,6 +128,6 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return Mono.just(new AdminResponse(HttpResponseStatus.OK, type, file));
+        return response;
     }
 }

@@ -38,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -67,6 +68,9 @@ class ConsoleIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final Path PICTURES = Path.of("target", "console");
     private static final String BACKSPACE = "\ue003";
+    private static final String TAB = "\ue004";
+    private static final String CONTROL = "\ue009";
+    private static final String ESCAPE = "\ue00c";
     private static final String ENTER = "\ue007";
     private static final String LEFT = "\ue012";
     private static final String RIGHT = "\ue014";
@@ -132,8 +136,7 @@ class ConsoleIT {
                 .filter(peer -> !peer.equals(ensemble.leader().orElseThrow()))
                 .findFirst()
                 .orElseThrow();
-        browser.open(URI.create(
-                "http://" + ensemble.peer(shown).orElseThrow().adminAddress().orElseThrow() + "/console"));
+        openSignedOut(ensemble, shown);
 
         browser.type("#token", "wrong");
         browser.click("#sign-in button");
@@ -148,6 +151,19 @@ class ConsoleIT {
         signInAsAnna();
         view("znodes");
         browser.awaitText("#tree", "settings");
+    }
+
+    private static URI page(EmbeddedEnsemble peers, PeerId peer, String path) {
+        return URI.create(
+                "http://" + peers.peer(peer).orElseThrow().adminAddress().orElseThrow() + path);
+    }
+
+    /** Opens the console as if the tab had left it long ago, so that its cookie has expired. */
+    private static void openSignedOut(EmbeddedEnsemble peers, PeerId peer) throws IOException, InterruptedException {
+        browser.open(page(peers, peer, "/livez"));
+        browser.deleteCookies();
+        browser.open(page(peers, peer, "/console"));
+        browser.awaitText("#sign-in", "Sign in");
     }
 
     private static void signOut() throws IOException, InterruptedException {
@@ -228,8 +244,21 @@ class ConsoleIT {
         }
     }
 
+    /** Replaces an editor's text by typing. */
+    private static void edit(String editor, String text) throws IOException, InterruptedException {
+        browser.click(editor);
+        browser.press(CONTROL + "a");
+        browser.press(BACKSPACE + text);
+    }
+
+    private static void awaitElement(String selector) {
+        await().atMost(SOON)
+                .until(() -> browser.run("return !!document.querySelector(arguments[0])", selector)
+                        .asBoolean());
+    }
+
     private static String typed() throws IOException, InterruptedException {
-        return browser.run("return document.getElementById('value').value").asText();
+        return browser.run("return ace.edit('value').getValue()").asText();
     }
 
     private static void awaitTyped(String value) {
@@ -245,11 +274,120 @@ class ConsoleIT {
         browser.awaitText("#formatted-json", "    12345678901234567890\n");
         browser.photograph(PICTURES.resolve("znode.png"));
 
-        browser.type("#value", "{\"greeting\":\"bye\"}");
+        edit("#value", "{\"greeting\":\"bye\"}");
         browser.click("#save");
 
         browser.awaitText("#version", "version 2");
         assertThat(value("/settings")).isEqualTo("{\"greeting\":\"bye\"}");
+    }
+
+    @Test
+    void aReloadKeepsTheSignInWithoutStoringTheToken() throws Exception {
+        String stored =
+                "return [document.cookie, ...Object.values(sessionStorage), ...Object.values(localStorage)].join('')";
+        choose("/settings");
+        for (int reloads = 0; reloads < 2; reloads++) {
+            browser.reload();
+            browser.awaitText("#who", "Signed in as anna");
+            browser.awaitText("#path", "/settings");
+        }
+        assertThat(browser.run(stored).asText()).isEmpty();
+
+        browser.open(page(ensemble, shown, "/livez"));
+        assertThat(browser.run(stored).asText())
+                .isNotEmpty()
+                .doesNotContain(annasToken, HexFormat.of().formatHex(annasToken.getBytes(StandardCharsets.UTF_8)));
+        openSignedOut(ensemble, shown);
+        signInAsAnna();
+
+        signOut();
+        browser.reload();
+        browser.awaitText("#sign-in", "Sign in");
+        signInAsAnna();
+    }
+
+    @Test
+    void aRevokedTokenSignsTheTabOutAndSaysSo() throws Exception {
+        signOut();
+        browser.type(
+                "#token", "anna:" + command("users", "token", "anna", "laptop").strip() + ENTER);
+        browser.awaitText("#link", "live");
+        view("users");
+        press("Revoke laptop of anna");
+        confirm("Revoke the token laptop");
+
+        browser.awaitText("#sign-in-error", "not valid any more");
+        signInAsAnna();
+    }
+
+    @Test
+    void theEditorHighlightsChecksAndSearchesWithThePeersOwnFiles() throws Exception {
+        browser.warnings();
+        browser.reload();
+        browser.awaitText("#link", "live");
+        set("/syntax", "pool.size=1");
+        choose("/syntax");
+        browser.awaitText("#value .ace_variable", "pool.size");
+        set("/syntax", "<pool size='1'/>");
+        browser.awaitText("#value .ace_attribute-name", "size");
+        set("/syntax", "pool:\n  size: 17");
+        browser.awaitText("#value .ace_numeric", "17");
+        set("/syntax", "[\n" + "  {\"size\": 1},\n".repeat(20) + "  \"last\" \"line\"\n]");
+        browser.awaitText("#value", "last");
+        browser.awaitText("#value .ace_gutter-cell.ace_error", "22");
+
+        browser.click("#value");
+        browser.press(CONTROL + "f");
+        awaitElement("#value .ace_search_field:focus");
+        browser.press("size" + ENTER);
+        browser.awaitText("#value .ace_search_counter", "of 20");
+        browser.photograph(PICTURES.resolve("editor.png"));
+        browser.press(ESCAPE);
+        browser.press(ESCAPE);
+        browser.press(TAB);
+        assertThat(typed()).as("Tab after Escape leaves the editor").hasSameSizeAs(value("/syntax"));
+        assertThat(browser.warnings())
+                .as("missing files and policy violations")
+                .noneMatch(line -> line.contains("/console/"));
+    }
+
+    @Test
+    void theEditorsUndoDoesNotBringInAnotherZnodesValue() throws Exception {
+        set("/former", "theirs");
+        set("/latter", "mine");
+        choose("/former");
+        choose("/latter");
+        edit("#value", "x");
+        browser.press(CONTROL + "zzzz");
+        awaitTyped("mine");
+        browser.awaitText("#save:disabled", "Save");
+    }
+
+    @Test
+    void theEditorChangesOnlyWhatIsTypedEvenInAHugeLine() throws Exception {
+        String text = "\ufeff[\t\u00a0\u2028\u0085\ud83d\ude00 " + "{\"a\":1},".repeat(100_000) + " \r\n";
+        set("/verbatim", text);
+        choose("/verbatim");
+        browser.awaitText("#version", "version 1");
+        browser.click("#value");
+        browser.press(CONTROL + "a");
+        browser.press(RIGHT + "x");
+        browser.click("#save");
+        await().atMost(SOON).until(() -> value("/verbatim").equals(text + "x"));
+        browser.awaitText("#version", "version 2");
+        choose("/settings"); // the large text would slow down the next test
+    }
+
+    @Test
+    void theButtonThatDeletesIsRed() throws Exception {
+        choose("/settings");
+        browser.click("#remove");
+        browser.awaitText("#agree", "Delete");
+        String colour = browser.run("return getComputedStyle(document.getElementById('agree')).backgroundColor")
+                .asText();
+        browser.photograph(PICTURES.resolve("delete-button.png"));
+        browser.click("#cancel");
+        assertThat(colour).isEqualTo("rgb(171, 43, 32)");
     }
 
     @Test
@@ -284,7 +422,7 @@ class ConsoleIT {
         set("/shared", "old");
         choose("/shared");
         awaitTyped("old");
-        browser.type("#value", "mine");
+        edit("#value", "mine");
         set("/shared", "theirs\u202e");
         browser.awaitText("#news", "changed meanwhile");
 
@@ -305,7 +443,7 @@ class ConsoleIT {
         set("/reborn", "old");
         choose("/reborn");
         awaitTyped("old");
-        browser.type("#value", "mine");
+        edit("#value", "mine");
         client.raw().delete("/reborn").block(SOON);
         set("/reborn", "theirs");
 
@@ -324,7 +462,7 @@ class ConsoleIT {
         set("/windows", "a\r\nb");
         choose("/windows");
         awaitTyped("a\nb");
-        browser.type("#value", "a\nc");
+        edit("#value", "a\nc");
         choose("/windows");
         browser.click("#save");
         browser.awaitText("#version", "version 2");
@@ -336,7 +474,7 @@ class ConsoleIT {
         set("/parent", "");
         choose("/parent");
         unfold("#new");
-        browser.type("#child-value", "born");
+        edit("#child-value", "born");
         browser.type("#child", "offspring" + ENTER);
         browser.awaitText("#path", "/parent/offspring");
         assertThat(value("/parent/offspring")).isEqualTo("born");
@@ -375,7 +513,7 @@ class ConsoleIT {
 
         browser.run("""
                 performance.clearResourceTimings();
-                return import(new URL("znode.js", document.querySelector("script").src)).then(znode => {
+                return import(new URL("znode.js", document.querySelector("script[type=module]").src)).then(znode => {
                   znode.scheduleReload(); // as after a change to the previously selected znode
                   return znode.show("/never");
                 });
@@ -1011,7 +1149,7 @@ class ConsoleIT {
         set("/limits", "{\"rate\":1}");
         choose("/limits");
         awaitTyped("{\"rate\":1}");
-        browser.type("#value", "{\"rate\":2,}");
+        edit("#value", "{\"rate\":2,}");
         browser.click("#save");
         browser.awaitText("#question-text", "the new value is not valid JSON");
         browser.awaitText("#shown", "position 10");
@@ -1029,7 +1167,7 @@ class ConsoleIT {
         browser.awaitText("#version", "version 2");
         assertThat(value("/limits")).isEqualTo("{\"rate\":2,}");
 
-        browser.type("#value", "still no JSON");
+        edit("#value", "still no JSON");
         browser.click("#save");
         browser.awaitText("#version", "version 3");
     }
@@ -1157,8 +1295,7 @@ class ConsoleIT {
     }
 
     private static void signInAsOperator(EmbeddedEnsemble other, PeerId peer) throws IOException, InterruptedException {
-        browser.open(URI.create(
-                "http://" + other.peer(peer).orElseThrow().adminAddress().orElseThrow() + "/console"));
+        openSignedOut(other, peer);
         browser.type(
                 "#token",
                 Files.readString(other.dataDirectory(peer).resolve("operator.token"))
@@ -1204,7 +1341,7 @@ class ConsoleIT {
         browser.awaitText("#link", "live");
         choose("/after");
         awaitTyped("the leader");
-        browser.type("#value", "its successor");
+        edit("#value", "its successor");
         browser.click("#save");
         await().atMost(SOON).until(() -> value("/after").equals("its successor"));
 
