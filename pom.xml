@@ -894,6 +894,19 @@
                   <doclint>all,-missing</doclint>
                   <sourceFileIncludes>${javadoc.api}</sourceFileIncludes>
                   <quiet>true</quiet>
+                  <!-- Uses the class path, as the compiler does. The module descriptors are added only to the jars. -->
+                  <legacyMode>true</legacyMode>
+                  <!-- In that mode, the plugin does not pass on the sources that javadoc.api omits. -->
+                  <additionalOptions>
+                    <additionalOption>-sourcepath '${project.build.sourceDirectory}'</additionalOption>
+                  </additionalOptions>
+                  <!-- The default is a copyright notice. -->
+                  <bottom>${project.name} ${project.version}</bottom>
+                  <!-- Javadoc ends before the C2 compiler pays off. -->
+                  <additionalJOptions>
+                    <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                    <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+                  </additionalJOptions>
                 </configuration>
               </execution>
             </executions>

@@ -20,6 +20,13 @@
     <module>benchmark</module>
   </modules>
 
+  <!-- The samples are not published. -->
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
+
   <profiles>
     <!-- These samples download Spring, so a build with -DskipTests omits them. -->
     <profile>

@@ -15,7 +15,7 @@
 
   <properties>
     <module.name>io.fluxkeeper.client.cli</module.name>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.api>**/cli/Cli.java,**/cli/Main.java,**/cli/package-info.java</javadoc.api>
     <!-- Earlier releases built the jar at this path, and scripts rely on it. -->
     <shade.jarName>../../target/fluxkeeper-cli.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.client.cli.Main</shade.mainClass>

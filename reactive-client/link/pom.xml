@@ -15,7 +15,6 @@
 
   <properties>
     <module.name>io.fluxkeeper.link</module.name>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 
