@@ -46,6 +46,7 @@ import io.fluxkeeper.core.replica.read.ChangeLogReads;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
 import io.fluxkeeper.core.replica.recipe.RecipeStreams;
+import io.fluxkeeper.core.replica.request.RequestKinds;
 import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
 import io.fluxkeeper.core.replica.sequencer.LeaderSequencer;
 import io.fluxkeeper.core.replica.session.Attachments;
@@ -123,6 +124,7 @@ public final class Replica {
     private long heldBackBatch;
     private boolean storeBehind;
     private boolean diskLow;
+    private boolean diskReserve = true;
     private UndoReach undoReach = UndoReach.NONE;
 
     /**
@@ -368,11 +370,21 @@ public final class Replica {
     public @Nullable String healthWarning() {
         String disk =
                 diskLow ? "free disk space is below journal.freeBytesMin: free up disk space or delete znodes" : null;
-        String space = withWarning(disk, treeWarning());
+        String space = withWarning(
+                diskReserve
+                        ? disk
+                        : "free disk space is below half of journal.freeBytesMin on this peer, the leader or too many"
+                                + " followers: free up disk space, or lower that limit",
+                treeWarning());
         String outage = context.status.serving()
                 ? null
                 : withWarning(missingLinks(), context.readOnly.isActive() ? "in read-only mode" : null);
         return withWarning(withWarning(membershipWarning(), space), outage);
+    }
+
+    /** Whether the disks have room to open a session, or to attach one. */
+    public boolean hasRoomForSessions() {
+        return diskReserve;
     }
 
     /**
@@ -468,6 +480,7 @@ public final class Replica {
     private void tick() {
         context.tick++;
         sequencer.tick();
+        diskReserve = context.broadcast.hasDiskReserve();
         processors.forEach(ReplicaProcessor::tick);
         watches.tick(context.tick);
         if (context.tick % context.ticksOf(UNDO_REACH_MILLIS) == 0 && !context.loadingSnapshot) {
@@ -512,7 +525,7 @@ public final class Replica {
     }
 
     private void subscribed(ReplicaInput.Subscribed subscribed) {
-        Refused readOnly = context.readOnly.check(subscribed.connection(), subscribed.request());
+        Refused readOnly = context.readOnly.check(subscribed.connection(), subscribed.request(), RequestKinds::isLocal);
         if (readOnly != null) {
             effects.add(new ReplicaEffect.EndSubscription(subscribed.subscription(), readOnly));
         } else if (subscribed.request() instanceof RecipeRequest recipe) {

@@ -15,6 +15,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.request.RequestKinds;
 import io.fluxkeeper.core.replica.sequencer.FeatureVersionGate;
 import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.replica.session.Attachments.Attachment;
@@ -64,7 +65,7 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
     }
 
     void dispatch(Requested requested) {
-        Refused readOnly = context.readOnly.check(requested.connection(), requested.request());
+        Refused readOnly = context.readOnly.check(requested.connection(), requested.request(), RequestKinds::isLocal);
         if (readOnly == null) {
             requested.request().handledBy(this, requested);
         } else {
@@ -161,23 +162,22 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
 
     @Override
     public void onChangeSettings(Requested from, ClientRequest.ChangeSettings request) {
-        if (isOpen(from) && authorize(from, context.operators.actionOf(request.changes()))) {
+        if (isOpen(from) && authorize(from)) {
             writes.change(from, request);
         }
     }
 
     @Override
     public void onPeerRequest(Requested from, ClientRequest.PeerRequest request) {
-        ClientRequest wanted = request instanceof ClientRequest.Relay relay ? relay.relayed() : request;
-        Action action = wanted instanceof ClientRequest.HandOver ? Action.TRANSFER_LEADERSHIP : Action.LIST_CLIENTS;
-        if (isOpen(from) && (request.needsNoOperator() || authorize(from, action))) {
+        if (isOpen(from) && authorize(from)) {
             peer.handle(from, request);
         }
     }
 
-    /** Returns whether the client may perform the action. If it may not, also rejects the request. */
-    private boolean authorize(Requested from, Action action) {
-        OperatorPolicy.Denial denial = context.operators.check(action, from.identities());
+    /** Returns whether the client may send the request. If it may not, also rejects the request. */
+    private boolean authorize(Requested from) {
+        Action action = RequestKinds.actionOf(context.operators, from.request());
+        OperatorPolicy.Denial denial = action == null ? null : context.operators.check(action, from.identities());
         if (denial != null) {
             reject(from.handle(), denial.code(), denial.message());
         }

@@ -74,15 +74,13 @@ public final class ClientListener {
             LoopResources loops,
             PeerRelay.Members members) {
         ClientPortMetrics metrics = new ClientPortMetrics(meters, front, watchBudget);
-        HostReplyEnricher enricher = new HostReplyEnricher(
-                front.port(), metrics, front.load(), front.limits().requestBytesMax());
         this.services = new ClientServices(
-                front, watchBudget, new LoopEncoders(), metrics, enricher, new PeerRelay(front, enricher, members));
+                front, watchBudget, new LoopEncoders(), metrics, new PeerQueries(front, metrics, members));
         this.loops = loops;
     }
 
     public PeerRelay relay() {
-        return services.relay();
+        return services.queries().relay();
     }
 
     /**
@@ -101,8 +99,8 @@ public final class ClientListener {
      * @param origins the web pages that may connect by WebSocket
      */
     public Mono<Listening> start(InetSocketAddress tcp, @Nullable InetSocketAddress webSocket, AllowedOrigins origins) {
-        Mono<DisposableServer> tcpServer = tcpServer(tcp)
-                .doOnNext(server -> services.enricher().listeningAt((InetSocketAddress) server.address()));
+        Mono<DisposableServer> tcpServer =
+                tcpServer(tcp).doOnNext(server -> services.queries().listeningAt((InetSocketAddress) server.address()));
         if (webSocket == null) {
             return tcpServer.map(server -> new Listening(server, null));
         }

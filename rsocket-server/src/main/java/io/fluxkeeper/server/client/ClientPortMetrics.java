@@ -51,6 +51,10 @@ final class ClientPortMetrics {
         gauge("watch.bytes", watchBudget::used, "Estimated heap size of watches");
     }
 
+    RequestTimers requests() {
+        return requests;
+    }
+
     /** The durations of recent journal appends. */
     RecentTimes journalAppends() {
         return meters.journalAppends();
@@ -61,15 +65,9 @@ final class ClientPortMetrics {
         return meters.diskFreeBytes().get();
     }
 
-    /**
-     * Records a completed request.
-     *
-     * @return its duration in nanoseconds
-     */
-    long answered(RouteTable.RouteEntry route, ServerReply answer, long startNanos) {
-        long took = System.nanoTime() - startNanos;
-        requests.record(route.index(), RequestTimers.refusal(answer), took);
-        return took;
+    /** Records a stream, or a request that was rejected before it was decoded. */
+    void answered(RouteTable.RouteEntry route, ServerReply answer, long startNanos) {
+        requests.record(route.index(), RequestTimers.refusal(answer), System.nanoTime() - startNanos);
     }
 
     /**

@@ -8,14 +8,13 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.RequestObservers;
-import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
+import io.fluxkeeper.server.front.RequestOutcomes;
 import io.fluxkeeper.server.load.LoadRequest;
 import io.netty.buffer.ByteBuf;
-import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ final class ClientRequestProcessor {
     private final ClientServices listener;
     private final RequestBudget.ConnectionShare budget;
     private final @Nullable RequestAudit audit;
-    private final SlowRequests slow;
+    private final RequestOutcomes<PendingRequest> outcomes;
     private final @Nullable RequestObservations observations;
 
     private int unanswered;
@@ -65,11 +64,12 @@ final class ClientRequestProcessor {
         this.listener = connection.listener;
         this.budget = listener.unanswered().open(connection.unsent.meter);
         RequestObservers requestObservers = listener.front().requestObservers();
-        this.slow = requestObservers.slow();
         this.observations = requestObservers.observations() == null
                 ? null
                 : new RequestObservations(requestObservers.observations());
         this.audit = connection.trail == null ? null : new RequestAudit(connection.trail);
+        this.outcomes = new RequestOutcomes<>(
+                client, listener.metrics().requests(), connection.load, requestObservers.slow(), audit);
     }
 
     /**
@@ -286,27 +286,12 @@ final class ClientRequestProcessor {
 
     /** Records a finished request in metrics, logs and traces. The caller sends the response. */
     void recordOutcome(PendingRequest pending, ServerReply answer) {
-        long took = listener.metrics().answered(pending.route, answer, pending.startNanos);
-        connection.load.answered(pending, pending.bytes, answer, pending.startNanos + took);
-        if (slow.isSlow(took)) {
-            logSlow(pending, took);
-        }
-        if (audit != null) {
-            audit.answered(pending, answer);
-        }
+        long took = System.nanoTime() - pending.startNanos;
+        outcomes.record(
+                pending, pending.route.index(), pending.bytes, pending.traceParent, answer, pending.startNanos, took);
         if (observations != null) {
             observations.answered(pending, answer);
         }
-    }
-
-    private void logSlow(PendingRequest pending, long took) {
-        InetSocketAddress address = (InetSocketAddress) connection.channel.remoteAddress();
-        slow.log(
-                new SlowRequests.Requester(client.protocol(), address, connection.identities.known()),
-                new SlowRequests.Request(
-                        pending.route.route().name(), pending.path(), pending.isWrite(), pending.traceParent),
-                pending.startNanos,
-                took);
     }
 
     /**

@@ -13,8 +13,7 @@ record ClientServices(
         WatchBudget watchBudget,
         LoopEncoders encoders,
         ClientPortMetrics metrics,
-        HostReplyEnricher enricher,
-        PeerRelay relay) {
+        PeerQueries queries) {
     FrontPort port() {
         return front.port();
     }

@@ -8,15 +8,12 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.Identity;
-import io.fluxkeeper.server.front.FrontServices;
-import io.fluxkeeper.server.front.LocalRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Passes administrative requests between members, so that a client needs to reach only one of them. No credential crosses the link: the relaying peer says only whether its client is an operator, and both peers authorize the request.
@@ -30,10 +27,7 @@ public final class PeerRelay {
     /** The maximum number of requests that this peer relays at once, for all clients together. */
     private static final int IN_FLIGHT_MAX = 32;
 
-    private static final byte[] NO_PASSWORD = {};
-
-    private final FrontServices front;
-    private final HostReplyEnricher enricher;
+    private final BiFunction<ClientRequest, List<Identity>, Mono<ServerReply>> queries;
     private final Members members;
     private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -44,9 +38,9 @@ public final class PeerRelay {
         Mono<byte[]> send(PeerId peer, byte[] request);
     }
 
-    PeerRelay(FrontServices front, HostReplyEnricher enricher, Members members) {
-        this.front = front;
-        this.enricher = enricher;
+    /** @param queries answers a request about this peer */
+    PeerRelay(BiFunction<ClientRequest, List<Identity>, Mono<ServerReply>> queries, Members members) {
+        this.queries = queries;
         this.members = members;
     }
 
@@ -125,21 +119,8 @@ public final class PeerRelay {
     /** Answers a request that a member has relayed. */
     public Mono<byte[]> respond(byte[] request) {
         return Mono.fromCallable(() -> codec().readRequest(ClientRequest.Relay.class, request, 1, request.length - 1))
-                .flatMap(relay -> answer(relay.relayed(), request[0] == 0 ? List.of() : List.of(Identity.SUPER)))
+                .flatMap(relay -> queries.apply(relay.relayed(), request[0] == 0 ? List.of() : List.of(Identity.SUPER)))
                 .map(reply -> encode(!(reply instanceof ServerReply.Refused), reply));
-    }
-
-    private Mono<ServerReply> answer(ClientRequest request, List<Identity> identities) {
-        return LocalRequests.submit(
-                        front,
-                        (number, handle) ->
-                                new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, identities))
-                .switchIfEmpty(Mono.fromSupplier(RequestRejectedException::mailboxFull))
-                .publishOn(Schedulers.parallel())
-                .flatMap(reply ->
-                        reply instanceof ServerReply.Load empty && request instanceof ClientRequest.MeasureLoad window
-                                ? enricher.measureLoad(empty, window)
-                                : Mono.just(enricher.complete(reply, request)));
     }
 
     private static byte[] encode(boolean flag, Object message) {

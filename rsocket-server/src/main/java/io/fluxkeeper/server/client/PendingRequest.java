@@ -7,13 +7,12 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.request.RequestKinds;
 import io.fluxkeeper.core.watch.WatchedEvent.Kind;
-import io.fluxkeeper.core.znode.AccessRules;
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.load.LoadRequest;
+import io.netty.channel.EventLoop;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * A request in flight. This object has two roles. The replica delivers its reply to it as a {@link ReplyHandle}, and
@@ -136,15 +135,6 @@ final class PendingRequest implements ReplyHandle, Runnable, LoadRequest {
                 || request instanceof ClientRequest.OpenSession;
     }
 
-    /** The path of the request's first znode, or empty if it has none. */
-    String path() {
-        if (request instanceof ClientRequest.TreeWrite write) {
-            return write.operations().get(0).target();
-        }
-        ZnodePath subject = request instanceof ClientRequest.ReadRequest read ? read.subject() : null;
-        return subject == null ? "" : subject.value();
-    }
-
     @Override
     public Kind loadKind() {
         return isWrite() ? Kind.WRITE : request instanceof ClientRequest.ReadRequest ? Kind.READ : Kind.OTHER;
@@ -152,12 +142,7 @@ final class PendingRequest implements ReplyHandle, Runnable, LoadRequest {
 
     @Override
     public String loadPath() {
-        if (request instanceof ClientRequest.MultiRead multi) {
-            return multi.reads().get(0).path().value();
-        }
-        return request instanceof ClientRequest.When when
-                ? when.when().get(0).path().value()
-                : path();
+        return request == null ? "" : RequestKinds.pathOf(request);
     }
 
     /** Returns the session and cxid of a malformed write, or null for any other request. */
@@ -191,21 +176,25 @@ final class PendingRequest implements ReplyHandle, Runnable, LoadRequest {
             return;
         }
         reply = null; // ignore a duplicate run
-        ConnectionServices connection = processor.connection;
-        if (request instanceof ClientRequest.Relay relay && answer instanceof ServerReply.Relayed local) {
-            finishLater(connection
+        if (route.aboutPeer() && request != null) {
+            ConnectionServices connection = processor.connection;
+            connection
                     .listener
-                    .relay()
-                    .forward(relay, AccessRules.isSuper(connection.identities.known()), local));
-        } else if (request instanceof ClientRequest.MeasureLoad window && answer instanceof ServerReply.Load empty) {
-            finishLater(connection.listener.enricher().measureLoad(empty, window));
+                    .queries()
+                    .complete(request, answer, connection.identities.known())
+                    .subscribe(this::finishOnLoop);
         } else {
-            finish(connection.listener.enricher().complete(answer, request));
+            finish(answer);
         }
     }
 
-    private void finishLater(Mono<ServerReply> answer) {
-        answer.subscribe(ready -> processor.connection.channel.eventLoop().execute(() -> finish(ready)));
+    private void finishOnLoop(ServerReply answer) {
+        EventLoop loop = processor.connection.channel.eventLoop();
+        if (loop.inEventLoop()) {
+            finish(answer);
+        } else {
+            loop.execute(() -> finish(answer));
+        }
     }
 
     private void finish(ServerReply answer) {

@@ -38,7 +38,7 @@ final class RequestObservations {
         Observation observation = Observation.createNotStarted(NAME, () -> context, registry)
                 .contextualName("fluxkeeper " + route)
                 .lowCardinalityKeyValue("route", route)
-                .highCardinalityKeyValue("path", pending.path())
+                .highCardinalityKeyValue("path", pending.loadPath())
                 .start();
         unanswered.put(pending, observation);
     }

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.PipelineFormat;
 import io.fluxkeeper.core.protocol.Routes;
+import io.fluxkeeper.core.replica.request.RequestKinds;
 import io.netty.buffer.ByteBuf;
 import io.rsocket.metadata.WellKnownMimeType;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the route named by a request's metadata. Reads bytes in place, and creates no objects for known routes. */
 final class RouteTable {
-    /** A route, the bytes of its name, and its index in {@link Routes#ALL}. */
-    record RouteEntry(Routes.Route<?, ?> route, byte[] name, int index) {
+    /** A route, the bytes of its name, its index in {@link Routes#ALL}, and whether {@link PeerQueries} completes its replies. */
+    record RouteEntry(Routes.Route<?, ?> route, byte[] name, int index, boolean aboutPeer) {
         void requireResponse() throws MalformedRequestException {
             if (route.stream()) {
                 throw malformed(route + " is a request-stream, not a request-response");
@@ -207,7 +208,11 @@ final class RouteTable {
             for (int i = 0; i < Routes.ALL.size(); i++) {
                 Routes.Route<?, ?> route = Routes.ALL.get(i);
                 if (route.name().length() == length) {
-                    entries.add(new RouteEntry(route, route.name().getBytes(US_ASCII), i));
+                    entries.add(new RouteEntry(
+                            route,
+                            route.name().getBytes(US_ASCII),
+                            i,
+                            RequestKinds.of(route).aboutPeer()));
                 }
             }
             byLength[length] = entries.toArray(RouteEntry[]::new);

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -91,7 +92,9 @@ class SlowRequestsTest {
 
         parts.beforeAppend = SlowRequestsTest::holdUp;
         client.raw().create("/slow", null).block(SOON);
+        client.when(Condition.exists("/slow")).run().block(SOON);
         parts.beforeAppend = () -> {};
+        awaitLine("operation=znode.when path=\"/slow\" ");
         String write = awaitLine("operation=znode.create path=\"/slow\" ");
         assertThat(millis(write, "fsync")).isBetween(HELD_UP_MILLIS - 50, millis(write, "took"));
         assertThat(write).contains("identities=[\"ip:127.0.0.1\",\"digest:ann:x\"]", "address=127.0.0.1:");

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,32 +87,19 @@ public final class ReadOnlyMode implements ReplicaProcessor {
     }
 
     /** Returns the error if the connection is read-only and may not make this request; otherwise null. */
-    public @Nullable Refused check(long connection, ClientRequest request) {
+    public @Nullable Refused check(long connection, ClientRequest request, Predicate<ClientRequest> allowed) {
         if (!includes(connection)) {
             return null;
         }
         if (isClosing(connection)) {
             return Refused.of(context.state.applied(), ErrorCode.NOT_SERVING, ENDED);
         }
-        return isLocal(request)
+        return allowed.test(request)
                 ? null
                 : Refused.of(
                         context.state.applied(),
                         ErrorCode.READ_ONLY,
                         "this connection is read-only: it accepts only watches and reads that are not linearizable");
-    }
-
-    private static boolean isLocal(ClientRequest request) {
-        if (request instanceof ClientRequest.ReadRequest read) {
-            return !read.stamp().linearizable() && !(read instanceof ClientRequest.Sync);
-        }
-        return request instanceof ClientRequest.Watch
-                || request instanceof ClientRequest.Observe
-                || request instanceof ClientRequest.Unpin
-                || request instanceof ClientRequest.Authenticate
-                || request instanceof ClientRequest.WhoAmI
-                || request instanceof ClientRequest.EnsembleStatus
-                || request instanceof ClientRequest.BeginReadOnly;
     }
 
     /** Closes all read-only connections. Call before the state changes. */

@@ -4,10 +4,12 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.ConnectedClient;
 import io.fluxkeeper.core.protocol.UndoLimits;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.front.FrontConnection;
-import io.fluxkeeper.server.front.FrontPort;
-import io.fluxkeeper.server.load.LoadMonitor;
+import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.front.LocalRequests;
 import io.fluxkeeper.server.loop.RecentTimes;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -19,12 +21,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
- * Completes the replica's responses about this peer. Adds the data that the replica does not have, such as open
+ * Completes the replica's responses about a peer, for clients, other members and the admin port. Adds the data that the replica does not have, such as open
  * connections and disk statistics. Runs on event loops.
  */
-final class HostReplyEnricher {
+final class PeerQueries {
     /**
      * The limit on the total length of the identities in one page of a client listing. Limiting the number of clients
      * is not enough, because one connection may have a hundred long identities.
@@ -34,31 +37,56 @@ final class HostReplyEnricher {
     /** The entry of a peer that was started without an ensemble, and so has no peer port. */
     private static final Pattern WITHOUT_PEER_PORT = Pattern.compile("(.*):0:\\d+");
 
-    private final FrontPort port;
+    private static final byte[] NO_PASSWORD = {};
+
+    private final FrontServices front;
     private final ClientPortMetrics metrics;
-    private final LoadMonitor load;
-    private final int requestBytesMax;
+    private final PeerRelay relay;
     private volatile @Nullable InetSocketAddress bound;
 
-    HostReplyEnricher(FrontPort port, ClientPortMetrics metrics, LoadMonitor load, int requestBytesMax) {
-        this.requestBytesMax = requestBytesMax;
-        this.load = load;
-        this.port = port;
+    PeerQueries(FrontServices front, ClientPortMetrics metrics, PeerRelay.Members members) {
+        this.front = front;
         this.metrics = metrics;
+        this.relay = new PeerRelay(this::answer, members);
+    }
+
+    PeerRelay relay() {
+        return relay;
     }
 
     void listeningAt(InetSocketAddress address) {
         bound = address;
     }
 
+    /** Answers a query that has no client connection at this peer. */
+    private Mono<ServerReply> answer(ClientRequest request, List<Identity> identities) {
+        return LocalRequests.submit(
+                        front,
+                        (number, handle) ->
+                                new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, identities))
+                .switchIfEmpty(Mono.fromSupplier(RequestRejectedException::mailboxFull))
+                .publishOn(Schedulers.parallel())
+                .flatMap(reply -> complete(request, reply, identities));
+    }
+
     /**
-     * Returns the response with the missing data added, or unchanged if it needs none.
+     * Emits the whole response, and never fails.
      *
-     * @param request null if the request could not be decoded
+     * @param answer the replica's part of the response, or its rejection
      */
-    ServerReply complete(ServerReply answer, @Nullable ClientRequest request) {
+    Mono<ServerReply> complete(ClientRequest request, ServerReply answer, List<Identity> identities) {
+        if (request instanceof ClientRequest.Relay relayed && answer instanceof ServerReply.Relayed local) {
+            return relay.forward(relayed, AccessRules.isSuper(identities), local);
+        }
+        if (request instanceof ClientRequest.MeasureLoad window && answer instanceof ServerReply.Load empty) {
+            return measureLoad(empty, window);
+        }
+        return Mono.just(completeNow(request, answer));
+    }
+
+    private ServerReply completeNow(ClientRequest request, ServerReply answer) {
         if (answer instanceof ServerReply.Clients clients && request instanceof ClientRequest.ListClients page) {
-            return complete(clients, page);
+            return withConnections(clients, page);
         }
         if (answer instanceof ServerReply.Measured measured) {
             RecentTimes.Summary appends = metrics.journalAppends().summary();
@@ -73,7 +101,10 @@ final class HostReplyEnricher {
         if (answer instanceof ServerReply.Past page && page.limits() != null) {
             UndoLimits limits = page.limits();
             return page.withLimits(new UndoLimits(
-                    limits.semanticsVersion(), requestBytesMax, limits.undoableBytes(), limits.diskFull()));
+                    limits.semanticsVersion(),
+                    front.limits().requestBytesMax(),
+                    limits.undoableBytes(),
+                    limits.diskFull()));
         }
         if (answer instanceof ServerReply.Members members) {
             return withBoundAddress(members);
@@ -82,8 +113,9 @@ final class HostReplyEnricher {
     }
 
     /** Emits the load report that the replica has authorized with {@code empty}, or a rejection. */
-    Mono<ServerReply> measureLoad(ServerReply.Load empty, ClientRequest.MeasureLoad request) {
-        return load.report(empty.zxid(), empty.peer(), request.seconds())
+    private Mono<ServerReply> measureLoad(ServerReply.Load empty, ClientRequest.MeasureLoad request) {
+        return front.load()
+                .report(empty.zxid(), empty.peer(), request.seconds())
                 .map(reply -> reply instanceof ServerReply.Load full ? full.hidingPaths(empty.pathsHidden()) : reply);
     }
 
@@ -117,7 +149,7 @@ final class HostReplyEnricher {
                 status.serving(),
                 status.lastLogged(),
                 status.sessions(),
-                port.connections(),
+                front.port().connections(),
                 status.watches(),
                 status.znodes(),
                 status.version(),
@@ -129,12 +161,12 @@ final class HostReplyEnricher {
      * known}, the replica's response to the same request. A connection that is missing from {@code known} has neither
      * sessions nor watches.
      */
-    private ServerReply complete(ServerReply.Clients known, ClientRequest.ListClients page) {
+    private ServerReply withConnections(ServerReply.Clients known, ClientRequest.ListClients page) {
         long after = page.after() == null ? 0 : page.after();
         int limit = page.limit() == null ? ClientRequest.ListClients.LIMIT_MAX : page.limit();
         Map<Long, ConnectedClient> byNumber = new HashMap<>();
         known.clients().forEach(client -> byNumber.put(client.connection(), client));
-        List<FrontConnection> open = port.page(after, limit);
+        List<FrontConnection> open = front.port().page(after, limit);
         List<ConnectedClient> clients = new ArrayList<>();
         int characters = 0;
         for (FrontConnection connection : open.subList(0, Math.min(limit, open.size()))) {
