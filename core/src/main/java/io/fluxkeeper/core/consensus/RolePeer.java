@@ -192,7 +192,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     @Override
     public final boolean hasDiskReserve() {
         Leadership leading = leadership();
-        return leading == null || leading.hasDiskReserve();
+        return leading == null
+                ? health.expectsDiskReserve(lastStatus == null ? null : lastStatus.leader(), members())
+                : leading.hasDiskReserve();
     }
 
     @Override

@@ -397,6 +397,7 @@ public abstract class AtomicBroadcastContract {
 
         followers.get(1).handle(new Input.DiskSpace(DiskSpaceLevel.NONE));
         cluster.ticks(2 * PING_TICKS);
+        assertThat(followers.get(0).broadcast().hasDiskReserve()).isTrue();
         assertThat(leader.broadcast().hasDiskSpace()).isFalse();
         assertThat(cluster.allServe()).isTrue();
 
@@ -476,6 +477,7 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost full = cluster.follower();
         full.handle(new Input.DiskSpace(DiskSpaceLevel.NONE));
         cluster.ticks(20);
+        assertThat(full.broadcast().hasDiskReserve()).isFalse();
         assertThat(full.isServing()).isTrue();
         Zxid had = full.broadcast().lastLogged();
         long batches = full.disk().lastEmitted();

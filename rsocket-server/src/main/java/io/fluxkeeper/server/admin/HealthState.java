@@ -2,6 +2,7 @@ package io.fluxkeeper.server.admin;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class HealthState {
     private volatile @Nullable LongSupplier lastTurnNanos;
 
     private volatile Supplier<@Nullable String> warnings = () -> null;
+    private volatile BooleanSupplier opensSessions = () -> true;
 
     public HealthState() {
         this(LOOP_STALL_TIMEOUT);
@@ -110,6 +112,11 @@ public final class HealthState {
         warnings = source;
     }
 
+    /** Sets the check of whether a new client would get a session. It may be called on any thread. */
+    public void setSessionCheck(BooleanSupplier check) {
+        opensSessions = check;
+    }
+
     /** Returns a problem that needs an operator but does not make this peer unready; null if there is none. */
     public @Nullable String warning() {
         return warnings.get();
@@ -138,9 +145,12 @@ public final class HealthState {
         if (!live.ok()) {
             return live;
         }
-        return condition.stage == LifecycleStage.RUNNING && (condition.serving || inElectionGracePeriod)
-                ? ProbeResult.HEALTHY
-                : new ProbeResult(condition.statusText);
+        if (condition.stage == LifecycleStage.RUNNING && (condition.serving || inElectionGracePeriod)) {
+            return opensSessions.getAsBoolean()
+                    ? ProbeResult.HEALTHY
+                    : new ProbeResult("the peer cannot open sessions for new clients");
+        }
+        return new ProbeResult(condition.statusText);
     }
 
     private static long notZero(long nanos) {

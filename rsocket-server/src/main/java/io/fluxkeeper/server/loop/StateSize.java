@@ -14,6 +14,7 @@ public final class StateSize {
     private volatile int foreignPeers;
     private volatile UndoReach undoReach = UndoReach.NONE;
     private volatile boolean erasurePending;
+    private volatile boolean roomForSessions = true;
     private volatile @Nullable String healthWarning;
 
     void publish(Replica replica) {
@@ -26,6 +27,7 @@ public final class StateSize {
         undoReach = replica.undoReach();
         erasurePending = replica.isErasurePending();
         healthWarning = replica.healthWarning();
+        roomForSessions = replica.hasRoomForSessions();
     }
 
     public long znodes() {
@@ -57,6 +59,10 @@ public final class StateSize {
 
     public @Nullable String healthWarning() {
         return healthWarning;
+    }
+
+    public boolean hasRoomForSessions() {
+        return roomForSessions;
     }
 
     public boolean isErasurePending() {

@@ -258,6 +258,7 @@ public final class RunningPeer implements ReplicaListener {
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
         healthState.setWarningSupplier(opened.stateSize()::healthWarning);
+        healthState.setSessionCheck(opened.stateSize()::hasRoomForSessions);
         healthState.running(loop::lastIterationNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
         closeLater(crash -> run(replicaThread::stopTicks));

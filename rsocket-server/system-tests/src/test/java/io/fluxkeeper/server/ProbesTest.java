@@ -197,4 +197,22 @@ class ProbesTest {
             throw new AssertionError(nobodyInterruptsIt);
         }
     }
+
+    @Test
+    void aPeerWithoutRoomForASessionIsNotReady() throws Exception {
+        FluxkeeperServer server = FluxkeeperServer.builder()
+                .set(ConfigKey.ADMIN, "127.0.0.1:0")
+                .set(ConfigKey.FREE_BYTES_MIN, "100000000GiB")
+                .start()
+                .block(SOON);
+        try {
+            server.ready().block(SOON);
+
+            await().untilAsserted(() -> assertThat(ask(server, "/readyz").body())
+                    .contains("\"ok\":false", "cannot open sessions", "half of journal.freeBytesMin"));
+            assertThat(ask(server, "/livez").statusCode()).isEqualTo(200);
+        } finally {
+            server.stop().block(SOON);
+        }
+    }
 }

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.log.BroadcastLog;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,14 @@ public final class PeerHealth {
     /** Whether this peer's disk has no room for any proposal. */
     public boolean isDiskFull() {
         return peer.diskFullError() != null;
+    }
+
+    /** Whether this follower, its leader and a quorum have room for a proposal, as far as the reports tell. */
+    public boolean expectsDiskReserve(@Nullable PeerId leader, @Nullable JointConfig members) {
+        if (isDiskFull() || leader != null && of(leader).diskFull()) {
+            return false;
+        }
+        return reports.isEmpty() || members == null || members.quorum().isReachedWhere(id -> !of(id).diskFull());
     }
 
     /** Records that this peer stepped down for being slow. It keeps reporting itself as slow for a cooldown period. */
