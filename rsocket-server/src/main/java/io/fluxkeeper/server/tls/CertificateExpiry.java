@@ -1,19 +1,27 @@
 package io.fluxkeeper.server.tls;
 
 import io.fluxkeeper.link.tls.ReloadingTlsContexts;
+import io.fluxkeeper.link.tls.TlsMaterial;
 import io.fluxkeeper.server.loop.PeerMeters;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** The gauges for the expiry of the certificates in use, in epoch seconds. */
 final class CertificateExpiry {
     private static final String METER = "fluxkeeper.certificate.expiry.timestamp.seconds";
     private static final String DESCRIPTION =
-            "Certificate expiry time: the earliest one for a certificate file, the latest one for a CA file";
+            "Certificate expiry time: the earliest one of a file, except CAs that are renewed or retired";
     private static final String FILE = "file";
 
-    private CertificateExpiry() {}
+    private final ReloadingTlsContexts tls;
+    private @Nullable TlsMaterial measured;
+    private long caExpiry;
+
+    private CertificateExpiry(ReloadingTlsContexts tls) {
+        this.tls = tls;
+    }
 
     /**
      * Registers the gauges of one set of files.
@@ -28,13 +36,20 @@ final class CertificateExpiry {
                 FILE,
                 prefix + "certificate");
         if (!tls.material().authorities().isEmpty()) {
-            meters.gauge(
-                    METER,
-                    DESCRIPTION,
-                    () -> expiryTimes(tls.material().authorities()).max().orElse(0),
-                    FILE,
-                    prefix + "ca");
+            meters.gauge(METER, DESCRIPTION, new CertificateExpiry(tls)::ofAuthorities, FILE, prefix + "ca");
         }
+    }
+
+    /** Finding the issuers verifies signatures, so it is done once for each version of the files. */
+    private synchronized long ofAuthorities() {
+        TlsMaterial material = tls.material();
+        if (!material.equals(measured)) {
+            measured = material;
+            caExpiry = expiryTimes(material.authoritiesInUse())
+                    .min()
+                    .orElseGet(() -> expiryTimes(material.authorities()).max().orElse(0));
+        }
+        return caExpiry;
     }
 
     private static LongStream expiryTimes(List<X509Certificate> certificates) {

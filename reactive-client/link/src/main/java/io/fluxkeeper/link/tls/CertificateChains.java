@@ -30,10 +30,17 @@ final class CertificateChains {
 
     /** Returns the key's certificate followed by its issuers; empty if no certificate belongs to the key. */
     static List<X509Certificate> of(PrivateKey key, List<X509Certificate> certificates) {
-        List<X509Certificate> chain = new ArrayList<>();
-        Optional<X509Certificate> next = certificates.stream()
+        return certificates.stream()
                 .filter(each -> keyMatches(key, each.getPublicKey()))
-                .max(PREFERENCE);
+                .max(PREFERENCE)
+                .map(own -> from(own, certificates))
+                .orElseGet(List::of);
+    }
+
+    /** Returns a certificate followed by its issuers. */
+    static List<X509Certificate> from(X509Certificate first, List<X509Certificate> certificates) {
+        List<X509Certificate> chain = new ArrayList<>();
+        Optional<X509Certificate> next = Optional.of(first);
         while (next.isPresent()) {
             X509Certificate last = next.get();
             chain.add(last);

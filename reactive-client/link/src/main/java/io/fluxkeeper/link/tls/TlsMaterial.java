@@ -5,7 +5,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,32 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
         return build(SslContextBuilder.forServer(key, chain)
                 .protocols(protocols)
                 .clientAuth(authorities.isEmpty() ? ClientAuth.NONE : clients));
+    }
+
+    /**
+     * Returns the trusted CAs whose expiry may end connections: the issuers of the own certificate, and every other valid CA that the file does not also have in a renewed form.
+     */
+    public List<X509Certificate> authoritiesInUse() {
+        List<X509Certificate> ownChain = chain.isEmpty()
+                ? List.of()
+                : CertificateChains.from(
+                        chain.get(0),
+                        Stream.concat(chain.stream(), authorities.stream()).toList());
+        return authorities.stream()
+                .filter(each -> ownChain.indexOf(each) > 0 || mayIssue(each) && !isRenewed(each))
+                .toList();
+    }
+
+    private static boolean mayIssue(X509Certificate ca) {
+        return CertificateChains.isCurrent(ca)
+                && (ca.getBasicConstraints() >= 0
+                        || ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal()));
+    }
+
+    private boolean isRenewed(X509Certificate ca) {
+        return authorities.stream()
+                .anyMatch(other -> other.getSubjectX500Principal().equals(ca.getSubjectX500Principal())
+                        && Comparator.comparing(X509Certificate::getNotAfter).compare(other, ca) > 0);
     }
 
     private SslContext build(SslContextBuilder builder) {

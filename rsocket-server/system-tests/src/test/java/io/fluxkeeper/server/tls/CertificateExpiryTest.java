@@ -47,4 +47,20 @@ class CertificateExpiryTest {
                 .value();
         return Instant.now().until(Instant.ofEpochSecond((long) seconds), ChronoUnit.DAYS);
     }
+
+    @Test
+    void anIssuingCaCountsBesideALongLivedRoot(@TempDir Path directory) throws Exception {
+        TestCertificates certificates = new TestCertificates(directory);
+        Path bundle = certificates.of("issuing", "-validity", "2", "-ext", "bc:c");
+        Path own = certificates.issuedBy("issuing", "peer");
+        String leafAndKey =
+                Files.readString(own).replaceFirst("(?s)(-----END CERTIFICATE-----).*END CERTIFICATE-----", "$1");
+        Files.writeString(own, leafAndKey);
+
+        CertificateExpiry.register(
+                new ReloadingTlsContexts(new TlsFiles(own, own, bundle), List.of()), new PeerMeters(registry, 1), "");
+
+        assertThat(daysLeft("certificate")).isBetween(89L, 90L);
+        assertThat(daysLeft("ca")).isBetween(1L, 2L);
+    }
 }
