@@ -7,7 +7,6 @@ import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
-import io.fluxkeeper.server.process.AuditFile;
 import io.fluxkeeper.server.process.DataOverride;
 import io.fluxkeeper.server.process.Flags;
 import io.fluxkeeper.server.process.HeapExhausted;
@@ -174,8 +173,7 @@ public final class Main {
             // Select the log format before parsing the configuration, which may log warnings.
             ProcessLogging.selectFormat(text);
             ServerConfig config = ServerConfig.of(text);
-            AuditFile.configure(text.get(ConfigKey.AUDIT), config.data());
-            ProcessLogging.reload();
+            ProcessLogging.reload(text.get(ConfigKey.AUDIT), config.data());
             Path overridden = flags.overriddenData();
             if (overridden != null) {
                 DataOverride.check(config, overridden);

@@ -50,6 +50,9 @@ public final class AuditLog {
     }
 
     static AuditLog of(AuditSettings settings, PeerMeters meters) {
+        if (settings.on() && !LINES.isInfoEnabled()) { // an application that embeds the peer configures its logging
+            LOG.error("audit is on, but nothing is recorded: set the logger {} to INFO", LOGGER);
+        }
         AuditLog log = new AuditLog(settings);
         meters.counter(
                 "fluxkeeper.audit.dropped",

@@ -25,9 +25,7 @@ public final class AuditFile {
         if (!target.on()) {
             return;
         }
-        if (target.in(data).toString().contains("%")) {
-            throw new ConfigException("audit: the path " + data + " must not contain %; choose another file");
-        }
+        requireValidName(target, data);
         System.setProperty(AUDIT, "on");
         System.setProperty(FILE, target.in(data).toString());
         try {
@@ -35,6 +33,13 @@ public final class AuditFile {
         } catch (IOException ignored) {
             // The error is not reported here, because starting the peer will fail with the same error.
             System.clearProperty(AUDIT);
+        }
+    }
+
+    /** @throws ConfigException if Logback would read the file's name as a pattern */
+    public static void requireValidName(AuditTarget target, Path data) {
+        if (target.in(data).toString().contains("%")) {
+            throw new ConfigException("audit: the path " + data + " must not contain %; choose another file");
         }
     }
 }

@@ -4,9 +4,11 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
 import io.fluxkeeper.server.Main;
+import io.fluxkeeper.server.config.AuditTarget;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
+import java.nio.file.Path;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
@@ -32,10 +34,16 @@ public final class ProcessLogging {
      * configuration file.
      */
     public static void reload() {
+        reload(new AuditTarget(false, null), Path.of(""));
+    }
+
+    /** Like {@link #reload()}, and opens the audit log of a peer with this data directory. */
+    public static void reload(AuditTarget audit, Path data) {
+        AuditFile.configure(audit, data);
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();
         if (System.getProperty(CONFIGURATION_FILE) != null
                 && factory.getClass().getName().equals("ch.qos.logback.classic.LoggerContext")) {
-            Logback.reload(factory);
+            Logback.reload(factory, audit, data);
         }
     }
 
@@ -45,11 +53,14 @@ public final class ProcessLogging {
     private static final class Logback {
         private Logback() {}
 
-        static void reload(ILoggerFactory factory) {
+        static void reload(ILoggerFactory factory, AuditTarget audit, Path data) {
             LoggerContext context = (LoggerContext) factory;
             context.reset();
             try {
                 new ContextInitializer(context).autoConfig();
+                if (audit.on()) {
+                    AuditRouting.install(context, audit, data);
+                }
             } catch (JoranException invalid) {
                 throw new ConfigException("-D" + CONFIGURATION_FILE + ": " + invalid.getMessage());
             }

@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.server.LogTrouble;
 import io.fluxkeeper.server.config.AuditTarget;
 import io.fluxkeeper.server.config.ConfigException;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests where the server executable writes its audit log. */
@@ -99,5 +102,34 @@ class AuditFileTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("audit: ")
                 .hasMessageContaining("choose another file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<root level='WARN'/>",
+                "<logger name='io.fluxkeeper.audit' level='OFF'/>",
+                "<include resource='fluxkeeper-audit-on.xml'/>"
+            })
+    void anOperatorsConfigurationLosesAndRepeatsNoLineEvenWhenItIsReloaded(String xml) throws Exception {
+        AuditTarget target = new AuditTarget(true, directory.resolve("named.log"));
+        AuditFile.configure(target, directory);
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        load(xml);
+
+        AuditRouting.install(context, target, directory);
+        context.getLogger("io.fluxkeeper.audit").info("first");
+        load(xml);
+        context.getLogger("io.fluxkeeper.audit").info("second");
+
+        assertThat(target.file()).hasContent("first\nsecond\n");
+    }
+
+    private void load(String xml) throws Exception {
+        context.reset();
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        configurator.doConfigure(new ByteArrayInputStream(
+                ("<configuration>" + xml + "</configuration>").getBytes(StandardCharsets.UTF_8)));
     }
 }
