@@ -281,7 +281,7 @@ public final class ContextFile {
                 Files.deleteIfExists(whole);
             }
         } catch (IOException failure) {
-            throw new ContextException(file + " cannot be written: " + failure);
+            throw new ContextException(file + " cannot be written: " + FileErrors.reason(failure));
         }
     }
 

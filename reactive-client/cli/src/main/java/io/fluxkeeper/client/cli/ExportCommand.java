@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.link.file.FileErrors;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -101,7 +102,11 @@ final class ExportCommand extends ServiceCommand {
             lines.forEach(environment().console().out()::printlnVerbatim);
             return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
         } catch (IOException error) {
-            environment().console().printError("cannot write the export to a temporary file: " + error.getMessage());
+            environment()
+                    .console()
+                    .printError("cannot write the export to a temporary file in " + System.getProperty("java.io.tmpdir")
+                            + ": " + FileErrors.reason(error)
+                            + "; choose another directory with FLUXKEEPER_OPTS=-Djava.io.tmpdir=DIR");
             return Cli.REFUSED;
         }
     }

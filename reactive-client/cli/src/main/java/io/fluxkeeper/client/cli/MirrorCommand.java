@@ -22,7 +22,7 @@ import reactor.core.publisher.Flux;
         sortOptions = false,
         description = {
             "Keeps a file equal to a znode's data, from the current value on.",
-            "The file is replaced atomically, and keeps its owner and permissions.",
+            "The file is replaced atomically, and keeps its owner, permissions and ACL.",
             "If COMMAND is given, runs it for the first value and after each change of the file.",
             ""
         })

@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.cli;
 
+import com.sun.jna.NativeLibrary;
+import io.fluxkeeper.client.cli.job.Libc;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -8,16 +10,15 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
-import java.util.Set;
-import java.util.UUID;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A file that is replaced atomically, and keeps its owner and permissions. A symbolic link is followed. */
+/** A file that is replaced atomically, and keeps its owner, permissions, ACL and extended attributes. A symbolic link is followed. */
 record MirroredFile(Path name) {
     private static final int LINKS_MAX = 40;
 
@@ -37,34 +38,61 @@ record MirroredFile(Path name) {
         if (exists && Files.size(file) == data.length && Arrays.equals(Files.readAllBytes(file), data)) {
             return false;
         }
-        PosixFileAttributeView view = exists ? Files.getFileAttributeView(file, PosixFileAttributeView.class) : null;
-        replace(file, data, view == null ? null : view.readAttributes());
+        replace(file, data, exists);
         return true;
     }
 
-    private static void replace(Path file, byte[] data, @Nullable PosixFileAttributes old) throws IOException {
-        Path temporary = file.resolveSibling(".fluxkeeper-" + UUID.randomUUID());
-        FileAttribute<?>[] closed = old == null
-                ? new FileAttribute<?>[0]
-                : new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                };
+    private static void replace(Path file, byte[] data, boolean exists) throws IOException {
+        // The directory keeps others from opening the new file before it has all its permissions.
+        Path directory = Files.createTempDirectory(Objects.requireNonNull(file.getParent()), ".fluxkeeper-");
+        Path next = directory.resolve(".new");
         try {
+            if (!Files.isExecutable(directory)) { // a umask or a default ACL that is meant for files
+                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+            }
+            if (exists) {
+                removeDefaultAcl(directory);
+                // Copying is Java's only way to carry a POSIX ACL or a security label.
+                Files.copy(file, next, StandardCopyOption.COPY_ATTRIBUTES);
+                boolean unused = next.toFile().setWritable(true);
+            }
             try (FileChannel out = FileChannel.open(
-                    temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), closed)) {
-                if (old != null) {
-                    PosixFileAttributeView view = Files.getFileAttributeView(
-                            temporary, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-                    view.setOwner(old.owner());
-                    view.setGroup(old.group());
-                    view.setPermissions(old.permissions());
+                    next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                if (exists) {
+                    copyAccess(file, next);
                 }
                 Channels.newOutputStream(out).write(data);
                 out.force(true);
             }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(temporary);
+            Files.deleteIfExists(next);
+            Files.deleteIfExists(directory);
+        }
+    }
+
+    /** A file without an ACL must not inherit one when it is replaced. */
+    private static void removeDefaultAcl(Path directory) {
+        NativeLibrary libc = Libc.load();
+        if (libc != null) {
+            libc.getFunction("removexattr").invokeInt(new Object[] {directory.toString(), "system.posix_acl_default"});
+        }
+    }
+
+    /** Unlike {@link Files#copy}, this fails if the owner cannot be kept, and copies the ACLs of Windows. */
+    private static void copyAccess(Path from, Path to) throws IOException {
+        PosixFileAttributeView posix =
+                Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (posix != null) {
+            PosixFileAttributes old = Files.readAttributes(from, PosixFileAttributes.class);
+            posix.setOwner(old.owner());
+            posix.setGroup(old.group());
+            posix.setPermissions(old.permissions());
+        }
+        AclFileAttributeView acl = Files.getFileAttributeView(to, AclFileAttributeView.class);
+        if (acl != null) {
+            acl.setAcl(
+                    Files.getFileAttributeView(from, AclFileAttributeView.class).getAcl());
         }
     }
 }

@@ -17,14 +17,11 @@ final class Subreaper {
 
     /** Returns null on other systems, and where the native library cannot be unpacked. */
     static @Nullable Subreaper become() {
-        if (!System.getProperty("os.name").equals("Linux")) {
+        NativeLibrary libc = Libc.load();
+        if (libc == null) {
             return null;
         }
-        // Otherwise JNA runs ldconfig, and unpacks itself in the user's home.
-        System.getProperties().putIfAbsent("jna.platform.library.path", "");
-        System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
         try {
-            NativeLibrary libc = NativeLibrary.getProcess();
             NativeLong zero = new NativeLong(0);
             Object[] arguments = {PR_SET_CHILD_SUBREAPER, new NativeLong(1), zero, zero, zero};
             return libc.getFunction("prctl").invokeInt(arguments) == 0 ? new Subreaper(libc) : null;
