@@ -1,11 +1,13 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.connection.Address;
+import io.fluxkeeper.client.connection.Credential;
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.link.tls.ClientTls;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param session whether the client has a session
  * @param requestTimeout zero for no limit
  * @param lasting whether the client opens a new session after session expiry
- * @param proofs the credentials sent to each peer that the client connects to
+ * @param credentials the credentials sent to each peer that the client connects to
  * @param tls null for plaintext
  * @param observer null for none
  * @param learnsPeers whether the client also tries peer addresses discovered from the ensemble
@@ -32,7 +34,7 @@ public record ClientOptions(
         int pendingWritesMax,
         int pendingReadsMax,
         boolean lasting,
-        List<ClientRequest.Authenticate> proofs,
+        List<Credential> credentials,
         @Nullable ClientTls tls,
         @Nullable CallObserver observer,
         boolean learnsPeers) {
@@ -41,7 +43,7 @@ public record ClientOptions(
 
     public ClientOptions {
         addresses = List.copyOf(addresses);
-        proofs = List.copyOf(proofs);
+        credentials = List.copyOf(credentials);
         require(!addresses.isEmpty(), "addresses must not be empty");
         require(addresses.stream().distinct().count() == addresses.size(), "addresses must not contain duplicates");
         positive("sessionTimeout", sessionTimeout);
@@ -98,6 +100,13 @@ public record ClientOptions(
                 true);
     }
 
+    /** Returns the last known values of the credentials. */
+    public List<ClientRequest.Authenticate> proofs() {
+        return credentials.stream()
+                .flatMap(credential -> Stream.ofNullable(credential.latest()))
+                .toList();
+    }
+
     /** Returns the options of the read-only connection that a client with these options uses for stale reads. */
     public ClientOptions forStaleReads() {
         return new ClientOptions(
@@ -113,7 +122,7 @@ public record ClientOptions(
                 pendingWritesMax,
                 pendingReadsMax,
                 false,
-                proofs,
+                credentials,
                 tls,
                 null,
                 false);

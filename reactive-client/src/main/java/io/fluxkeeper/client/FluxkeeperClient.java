@@ -26,6 +26,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -323,6 +324,11 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      */
     public Flux<SessionState> sessionStates() {
         return session.states();
+    }
+
+    /** Says why the client is disconnected although peers answer, for example because its token was revoked. Empty while it is connected, and during an outage. */
+    public Optional<String> connectionRefusal() {
+        return Optional.ofNullable(session.refusal());
     }
 
     /**

@@ -2,25 +2,25 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
+import io.fluxkeeper.client.connection.Credential;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.Timer;
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StatusRequest;
 import io.fluxkeeper.core.binary.JacksonModules;
-import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.tls.ClientTls;
 import io.fluxkeeper.link.tls.Password;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.micrometer.observation.ObservationRegistry;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,7 +29,7 @@ import reactor.core.scheduler.Schedulers;
 /** Configures a client. Only the addresses are required; the defaults suit an ensemble in one location. */
 public final class FluxkeeperClientBuilder {
     private final List<Address> addresses = new ArrayList<>();
-    private final List<ClientRequest.Authenticate> credentials = new ArrayList<>();
+    private final List<Credential> credentials = new ArrayList<>();
     private RootPath root = RootPath.NONE;
     private Codec codec = Codec.json();
     private boolean session = true;
@@ -142,7 +142,17 @@ public final class FluxkeeperClientBuilder {
      *     of {@code operator.token} in the peer's data directory
      */
     public FluxkeeperClientBuilder authenticate(String scheme, String credential) {
-        credentials.add(new ClientRequest.Authenticate(scheme, credential.getBytes(StandardCharsets.UTF_8)));
+        credentials.add(new Credential(scheme, credential));
+        return this;
+    }
+
+    /**
+     * Like {@link #authenticate(String, String)}, but asks for the credential whenever the client connects, so that a running client survives the rotation of its token.
+     *
+     * @param credential may block, for example to read a file. If it fails, or takes more than a third of the {@link #connectTimeout}, the client sends its previous result
+     */
+    public FluxkeeperClientBuilder authenticate(String scheme, Supplier<String> credential) {
+        credentials.add(new Credential(scheme, credential));
         return this;
     }
 

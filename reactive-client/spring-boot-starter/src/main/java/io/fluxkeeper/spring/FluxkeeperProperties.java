@@ -2,6 +2,11 @@ package io.fluxkeeper.spring;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.core.binary.TextFileDecoder;
+import io.fluxkeeper.link.file.FileErrors;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +31,7 @@ import org.springframework.util.StringUtils;
  * @param username User name to authenticate with.
  * @param password Password or token to authenticate with.
  * @param authScheme Authentication scheme: "user" for a user of the ensemble, or "digest".
+ * @param passwordFile File whose first line is the password or token, instead of "password". It is read again for each connection.
  */
 @ConfigurationProperties(FluxkeeperProperties.PREFIX)
 public record FluxkeeperProperties(
@@ -39,16 +45,50 @@ public record FluxkeeperProperties(
         @Nullable String username,
         @Nullable String password,
         @DefaultValue("user") String authScheme,
-        @DefaultValue Tls tls) {
+        @DefaultValue Tls tls,
+        @Nullable String passwordFile) {
     public static final String PREFIX = "fluxkeeper";
 
+    @ConstructorBinding
     public FluxkeeperProperties {
-        if (StringUtils.hasLength(username) != StringUtils.hasLength(password)) {
+        if (StringUtils.hasLength(password) && StringUtils.hasLength(passwordFile)) {
+            throw new IllegalArgumentException("set fluxkeeper.password or fluxkeeper.password-file, but not both");
+        }
+        if (StringUtils.hasLength(username)
+                != (StringUtils.hasLength(password) || StringUtils.hasLength(passwordFile))) {
             throw new IllegalArgumentException("set both fluxkeeper.username and fluxkeeper.password, or neither");
         }
         if (shutdownTimeout.isNegative()) {
             throw new IllegalArgumentException("fluxkeeper.shutdown-timeout must be 0 or more, not " + shutdownTimeout);
         }
+    }
+
+    /** Creates settings without a password file. */
+    public FluxkeeperProperties(
+            boolean enabled,
+            List<String> addresses,
+            String root,
+            Duration sessionTimeout,
+            Duration connectTimeout,
+            Duration requestTimeout,
+            Duration shutdownTimeout,
+            @Nullable String username,
+            @Nullable String password,
+            String authScheme,
+            Tls tls) {
+        this(
+                enabled,
+                addresses,
+                root,
+                sessionTimeout,
+                connectTimeout,
+                requestTimeout,
+                shutdownTimeout,
+                username,
+                password,
+                authScheme,
+                tls,
+                null);
     }
 
     /**
@@ -125,13 +165,29 @@ public record FluxkeeperProperties(
                 .sessionTimeout(sessionTimeout)
                 .connectTimeout(connectTimeout)
                 .requestTimeout(requestTimeout);
-        if (StringUtils.hasLength(username)) {
+        if (passwordFile != null && !passwordFile.isEmpty()) {
+            Path file = Path.of(passwordFile);
+            builder.authenticate(authScheme, () -> username + ":" + readPassword(file));
+        } else if (StringUtils.hasLength(username)) {
             builder.authenticate(authScheme, username + ":" + password);
         }
         if (tls.wanted()) {
             tls.applyTo(builder);
         }
         return builder;
+    }
+
+    private static String readPassword(Path file) {
+        try {
+            return TextFileDecoder.decode(Files.readAllBytes(file))
+                    .lines()
+                    .findFirst()
+                    .filter(StringUtils::hasLength)
+                    .orElseThrow(() -> new IOException("its first line is empty"));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(
+                    "fluxkeeper.password-file: " + FileErrors.unreadable(file, failure), failure);
+        }
     }
 
     /** Describes the ensemble by its addresses. The password is never included. */

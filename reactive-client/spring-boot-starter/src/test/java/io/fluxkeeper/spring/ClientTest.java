@@ -61,6 +61,16 @@ class ClientTest {
     }
 
     @Test
+    void readsItsPasswordFromAFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("password"), "secret\r\n");
+        FluxkeeperClient client = stage.start(
+                        "fluxkeeper.auth-scheme=digest", "fluxkeeper.username=shop", "fluxkeeper.password-file=" + file)
+                .getBean(FluxkeeperClient.class);
+
+        assertThat(client.whoAmI().block()).anyMatch(who -> who.id().startsWith("shop"));
+    }
+
+    @Test
     void authenticatesAndEndsItsSessionWithTheApplication() {
         ConfigurableApplicationContext application =
                 stage.start("fluxkeeper.auth-scheme=digest", "fluxkeeper.username=shop", "fluxkeeper.password=secret");

@@ -324,6 +324,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         return states.states();
     }
 
+    /** Says why peers that answer do not accept this client, or returns null. Thread-safe. */
+    public @Nullable String refusal() {
+        return attacher.refusal();
+    }
+
     /** Emits an event for the current session, and then one whenever a session opens or is lost. Thread-safe. */
     public Flux<SessionEvent> events() {
         return events.events();
@@ -607,6 +612,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             peerDiscovery.learnFrom(reason);
         }
         if (closedLink == link) {
+            if (reason != null) {
+                attacher.onClosedBy(reason);
+            }
             detach(reason == null ? "the connection was lost" : reason, closedLink.violation());
         }
     }

@@ -1,11 +1,16 @@
 package io.fluxkeeper.client.session;
 
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ClientOptions;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.TooBusyException;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
+import io.fluxkeeper.client.connection.Credential;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.client.connection.StreamErrors;
@@ -22,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 
 /**
  * Finds a peer and opens or reattaches the session there. Connection attempts are staggered by {@link HappyEyeballs}.
@@ -37,6 +43,9 @@ final class SessionAttacher {
      * within this time, even from another continent.
      */
     static final Duration HEAD_START = Duration.ofMillis(500);
+
+    /** The reason with which a peer closes the connections of a revoked credential. */
+    private static final String REVOKED = "the user or token that this client authenticated with has been removed";
 
     /** A peer and the time at which its connection attempt started. */
     private record Candidate(Address address, long sinceNanos) {}
@@ -88,7 +97,7 @@ final class SessionAttacher {
     private final Listener listener;
 
     /** The credentials sent first on every connection. */
-    private final List<ClientRequest.Authenticate> credentials;
+    private final List<Credential> credentials;
 
     private @Nullable Attempt attempt;
     private @Nullable Disposable wait;
@@ -104,6 +113,12 @@ final class SessionAttacher {
     /** The last rejection of the credentials in the current round, or null. */
     private ServerReply.@Nullable Refused authFailure;
 
+    /** The last refusal in the current round, or null. */
+    private @Nullable Throwable roundRefusal;
+
+    /** The refusal that has kept the client out since an earlier round, or null. Read on any thread. */
+    private volatile @Nullable Throwable refusal;
+
     SessionAttacher(
             ClientLoop loop,
             Connector connector,
@@ -115,7 +130,7 @@ final class SessionAttacher {
         this.connector = connector;
         this.addresses = addresses;
         this.peerTimeout = options.connectTimeout();
-        this.credentials = options.proofs();
+        this.credentials = options.credentials();
         this.backoff = backoff;
         this.listener = listener;
     }
@@ -140,13 +155,15 @@ final class SessionAttacher {
         if (permanentFailures >= addresses.size() && !listener.onPermanentFailure()) {
             return;
         }
-        if (failures == addresses.size() && !listener.isReadOnly()) {
+        if (failures == addresses.size() && roundRefusal == null && !listener.isReadOnly()) {
             LOG.warn(
                     "no peer can be reached; the client keeps trying all peers. Last error: {}",
                     lastFailure == null ? "none" : StreamErrors.describe(lastFailure));
         }
         if (failures % addresses.size() == 0) {
             wait = loop.after(backoff.next(), this::start);
+            publishRefusal(roundRefusal);
+            roundRefusal = null;
             ServerReply.Refused rejection = authFailure;
             authFailure = null;
             if (rejection != null) {
@@ -157,8 +174,46 @@ final class SessionAttacher {
         }
     }
 
+    /** Notes a revocation at once, because a busy peer may take longer to reject the credential than the client waits. */
+    void onClosedBy(String reason) {
+        if (reason.contains(REVOKED)) {
+            Throwable revoked = new RefusedException(ServerReply.Refused.of(Zxid.ZERO, ErrorCode.NO_AUTH, REVOKED));
+            roundRefusal = revoked;
+            publishRefusal(revoked);
+        }
+    }
+
+    /** Logs each kind of refusal once, although its text may vary from round to round. */
+    private void publishRefusal(@Nullable Throwable now) {
+        Throwable before = refusal;
+        if (now == null || before == null || now.getClass() != before.getClass()) {
+            refusal = now;
+            if (now != null && !listener.isReadOnly()) {
+                LOG.warn("{}; the client keeps trying all peers", refusal());
+            }
+        }
+    }
+
+    /** Says why peers that answer do not accept this client; null if it is connected, or no serving peer answers. Thread-safe. */
+    @Nullable String refusal() {
+        Throwable why = refusal;
+        if (why == null) {
+            return null;
+        }
+        return (why instanceof FluxkeeperException
+                        ? "the ensemble refuses this client: "
+                        : "no peer accepts this client: ")
+                + StreamErrors.describe(why);
+    }
+
     private void recordFailure(Throwable why) {
         lastFailure = why;
+        if (why instanceof RefusedException
+                || why instanceof BadRequestException
+                || why instanceof TooBusyException
+                || StreamErrors.isPermanent(why)) {
+            roundRefusal = why;
+        }
         permanentFailures = StreamErrors.isPermanent(why) ? permanentFailures + 1 : 0;
     }
 
@@ -180,9 +235,10 @@ final class SessionAttacher {
         backoff.reset();
     }
 
-    /** The failure of the last attempt, if any. */
+    /** The failure of the last attempt, if any. A refusal takes precedence, because another peer may merely be down. */
     @Nullable Throwable lastFailure() {
-        return lastFailure;
+        Throwable refused = refusal;
+        return refused == null ? lastFailure : refused;
     }
 
     /**
@@ -192,9 +248,11 @@ final class SessionAttacher {
     private final class Attempt
             implements HappyEyeballs.Listener<Candidate, Link>, ReplyHandler<ServerReply.SessionOpened> {
         private final HappyEyeballs<Candidate, Link> search;
+        private final Disposable.Swap credentialRead = Disposables.swap();
         private @Nullable Disposable timeout;
         private @Nullable Link link;
         private long sentNanos;
+        private boolean authenticating;
 
         Attempt(int triesMax) {
             search = new HappyEyeballs<>(
@@ -220,8 +278,7 @@ final class SessionAttacher {
         public void reached(Candidate peer, Link found) {
             link = found;
             Duration left = peerTimeout.minusNanos(loop.nanos() - peer.sinceNanos());
-            timeout = loop.after(
-                    left.isNegative() ? Duration.ZERO : left, () -> refused(connector.notServingError(peer.address())));
+            timeout = loop.after(left.isNegative() ? Duration.ZERO : left, () -> timedOut(peer.address()));
             if (listener.isReadOnly()) {
                 found.request(
                         Routes.PEER_READ_ONLY,
@@ -238,15 +295,29 @@ final class SessionAttacher {
          * each response ensures that all later requests are authenticated.
          */
         private void authenticate(Link found, int next) {
-            if (next < credentials.size()) {
-                found.request(
-                        Routes.AUTHENTICATE,
-                        credentials.get(next),
-                        next,
-                        new Step<>(identities -> authenticate(found, next + 1)));
+            authenticating = next < credentials.size();
+            if (authenticating) {
+                credentialRead.update(credentials
+                        .get(next)
+                        .read(
+                                loop,
+                                peerTimeout,
+                                request -> found.request(
+                                        Routes.AUTHENTICATE,
+                                        request,
+                                        next,
+                                        new Step<>(identities -> authenticate(found, next + 1))),
+                                this::refused));
             } else {
                 open(found);
             }
+        }
+
+        private void timedOut(Address peer) {
+            if (authenticating && roundRefusal == null) {
+                roundRefusal = refusal; // an unfinished check does not overturn the last verdict
+            }
+            refused(connector.notServingError(peer));
         }
 
         private void open(Link found) {
@@ -332,6 +403,8 @@ final class SessionAttacher {
                 // From here on, the listener owns the connection.
                 link = null;
                 authFailure = null;
+                roundRefusal = null;
+                refusal = null;
                 stop();
                 listener.onAttached(attached, opened, sentNanos);
             }
@@ -352,6 +425,7 @@ final class SessionAttacher {
                 timeout.dispose();
             }
             search.dispose();
+            credentialRead.dispose();
             if (link != null) {
                 link.close();
             }

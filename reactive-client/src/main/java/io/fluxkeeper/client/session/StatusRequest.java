@@ -8,6 +8,7 @@ import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
+import io.fluxkeeper.client.connection.Credential;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.client.connection.StreamErrors;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -35,7 +37,8 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     /** Receives the round-trip times of a peer that serves; null if they are not wanted. */
     private final @Nullable Consumer<RoundTrips> timed;
 
-    private final List<ClientRequest.Authenticate> credentials;
+    private final List<Credential> credentials;
+    private final Disposable.Swap credentialRead = Disposables.swap();
 
     /**
      * Whether to send the credentials before the status request. The first attempt is anonymous, because an unhealthy
@@ -61,7 +64,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
         this.queryTimeout = queryTimeout;
         this.address = address;
         this.timed = timed;
-        this.credentials = options.proofs();
+        this.credentials = options.credentials();
     }
 
     /**
@@ -126,7 +129,14 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     /** Sends the credentials from index {@code next} on, and then the status request. */
     private void query(Link connected, int next) {
         if (next < credentials.size()) {
-            connected.request(Routes.AUTHENTICATE, credentials.get(next), next, new AuthHandler(connected));
+            credentialRead.update(credentials
+                    .get(next)
+                    .read(
+                            loop,
+                            queryTimeout,
+                            request ->
+                                    connected.request(Routes.AUTHENTICATE, request, next, new AuthHandler(connected)),
+                            this::lost));
         } else {
             connected.request(Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), authenticating ? 1 : 0, this);
         }
@@ -224,6 +234,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     }
 
     private void stop() {
+        credentialRead.dispose();
         if (timeout != null) {
             timeout.dispose();
         }

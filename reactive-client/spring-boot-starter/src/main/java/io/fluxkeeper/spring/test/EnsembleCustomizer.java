@@ -68,6 +68,8 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
                 "",
                 "fluxkeeper.password",
                 "",
+                "fluxkeeper.password-file",
+                "",
                 "fluxkeeper.tls.enabled",
                 false,
                 "spring.cloud.refresh.additional-property-sources-to-retain",
