@@ -1,5 +1,7 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Account;
 import io.fluxkeeper.core.znode.PasswordHash;
 import io.fluxkeeper.core.znode.Users;
@@ -38,6 +40,18 @@ public final class UserAccounts {
     public record User(String name, boolean hasPassword, List<String> tokens) {
         public User {
             tokens = List.copyOf(tokens);
+        }
+    }
+
+    /**
+     * A new token, which cannot be retrieved again.
+     *
+     * @param replaced whether an earlier token of the same name was revoked
+     */
+    public record IssuedToken(String token, boolean replaced) {
+        @Override
+        public String toString() {
+            return "IssuedToken[replaced=" + replaced + "]";
         }
     }
 
@@ -85,7 +99,9 @@ public final class UserAccounts {
 
     /** Changes the password. Connections authenticated with the old password stay open, and ACLs are unaffected. */
     public Mono<Void> setPassword(String name, String password) {
-        return hash(password).flatMap(hash -> change(name, account -> account.withPassword(hash)));
+        return hash(password)
+                .flatMap(hash -> change(name, account -> account.withPassword(hash)))
+                .then();
     }
 
     /**
@@ -95,13 +111,31 @@ public final class UserAccounts {
      * @return the token, which cannot be retrieved again
      */
     public Mono<String> addToken(String name, String tokenName) {
+        return issueToken(name, tokenName, true).map(IssuedToken::token);
+    }
+
+    /**
+     * Like {@link #addToken}, but says whether it has revoked a token.
+     *
+     * @param replace if false, an existing token of that name stays valid, and the call fails with {@link NodeExistsException}
+     */
+    public Mono<IssuedToken> issueToken(String name, String tokenName, boolean replace) {
         return Mono.defer(() -> {
                     byte[] random = new byte[TOKEN_BYTES];
                     new SecureRandom().nextBytes(random);
                     String token = HexFormat.of().formatHex(random);
-                    return validateName(tokenName)
-                            .then(change(name, account -> account.withToken(tokenName, token)))
-                            .thenReturn(token);
+                    return validateName(tokenName, "token")
+                            .then(change(name, account -> {
+                                if (!replace && account.tokens().containsKey(tokenName)) {
+                                    throw new NodeExistsException(ServerReply.Refused.of(
+                                            client.lastSeen(),
+                                            ErrorCode.NODE_EXISTS,
+                                            name + " already has a token named " + tokenName + ", which stays valid"));
+                                }
+                                return account.withToken(tokenName, token);
+                            }))
+                            .map(before ->
+                                    new IssuedToken(token, before.tokens().containsKey(tokenName)));
                 })
                 // SecureRandom reads a file and may block, so it must not run on the event loop.
                 .subscribeOn(Schedulers.boundedElastic());
@@ -109,7 +143,13 @@ public final class UserAccounts {
 
     /** Revokes a token and closes the connections authenticated with it. Does nothing if there is no such token. */
     public Mono<Void> removeToken(String name, String tokenName) {
-        return change(name, account -> account.withToken(tokenName, null));
+        return revokeToken(name, tokenName).then();
+    }
+
+    /** Like {@link #removeToken}, but emits whether there was such a token. */
+    public Mono<Boolean> revokeToken(String name, String tokenName) {
+        return change(name, account -> account.withToken(tokenName, null))
+                .map(before -> before.tokens().containsKey(tokenName));
     }
 
     /**
@@ -119,14 +159,15 @@ public final class UserAccounts {
         return validateName(name).then(client.raw().delete(Users.pathOf(name))).then();
     }
 
-    private Mono<Void> change(String name, UnaryOperator<Account> change) {
-        Mono<Void> once = Mono.defer(() -> client.raw().get(Users.pathOf(name)))
+    /** Emits the account as it was before the change. */
+    private Mono<Account> change(String name, UnaryOperator<Account> change) {
+        Mono<Account> once = Mono.defer(() -> client.raw().get(Users.pathOf(name), Freshness.linearizable()))
                 .flatMap(data -> client.raw()
                         .set(
                                 Users.pathOf(name),
                                 change.apply(Account.of(data.data())).toBytes(),
-                                data.stat().version()))
-                .then();
+                                data.stat().version())
+                        .thenReturn(Account.of(data.data())));
         return validateName(name)
                 .then(once.retryWhen(Retry.max(RETRIES_MAX)
                         .filter(BadVersionException.class::isInstance)
@@ -136,11 +177,16 @@ public final class UserAccounts {
     }
 
     private static Mono<Void> validateName(String name) {
+        return validateName(name, "user");
+    }
+
+    private static Mono<Void> validateName(String name, String of) {
         return Mono.defer(() -> {
             String problem = Users.validateName(name);
             return problem == null
                     ? Mono.empty()
-                    : Mono.error(FluxkeeperClient.badArguments(new IllegalArgumentException(problem)));
+                    : Mono.error(FluxkeeperClient.badArguments(
+                            new IllegalArgumentException(problem.replace("user name", of + " name"))));
         });
     }
 

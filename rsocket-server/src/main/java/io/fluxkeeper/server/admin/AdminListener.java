@@ -139,24 +139,24 @@ public final class AdminListener {
         }
         OperatorAuthenticator operators = Objects.requireNonNull(opened).operators;
         Identities who = operators.identities(request);
-        operators.closeOnRevocation(request, who);
+        Runnable keepOpen = operators.closeOnRevocation(request, who);
         Mono<AdminResponse> answer = operators
                 .refusal(request, who)
                 .transform(Timeouts.after(RESPONSE_TIMEOUT))
                 .onErrorResume(failed -> Mono.just(errorResponse(failed)))
-                .switchIfEmpty(Mono.defer(() -> answerOperator(page, request, query, who)));
+                .switchIfEmpty(Mono.defer(() -> answerOperator(page, request, query, who, keepOpen)));
         return operators.audited(request, who, query, answer);
     }
 
     private static Mono<AdminResponse> answerOperator(
-            AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
+            AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who, Runnable keepOpen) {
         if (!AdminConnections.of(channelOf(request)).beginOperatorRequest()) {
             return Mono.just(AdminResponse.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "the admin port already has " + AdminConnections.OPERATOR_REQUESTS_MAX
                             + " operator requests and streams in progress; try again later"));
         }
-        return isRead(request.method()) ? answer(page, query) : change(page, request, query, who);
+        return isRead(request.method()) ? answer(page, query) : change(page, request, query, who, keepOpen);
     }
 
     static boolean isRead(HttpMethod method) {
@@ -175,8 +175,10 @@ public final class AdminListener {
 
     /** Handles a write request. Its timeout starts once the whole body has been received. */
     private static Mono<AdminResponse> change(
-            AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
+            AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who, Runnable keepOpen) {
         return AdminWrite.read(request, query, who)
+                // The change may revoke the caller's own token, and its response then has the only copy of the new one.
+                .doOnNext(change -> keepOpen.run())
                 .flatMap(change -> page.change(change)
                         .transform(Timeouts.after(
                                 page.timeout(),

@@ -64,14 +64,15 @@ final class OperatorAuthenticator {
         return CrossSiteRequests.isCrossSite(request.requestHeaders(), host -> PortTls.isCertifiedFor(channel, host));
     }
 
-    /** Closes the connection if the caller's user account or token is removed before the response is complete. */
-    void closeOnRevocation(HttpServerRequest request, Identities who) {
+    /** Closes the connection if the caller's user account or token is removed before the response is complete. Returns an action that cancels this. */
+    Runnable closeOnRevocation(HttpServerRequest request, Identities who) {
         Runnable stop = front.users().closeOnRevocation(caller(request, who));
         ((Connection) request)
                 .onTerminate()
                 .doFinally(ended -> stop.run())
                 .onErrorComplete()
                 .subscribe();
+        return stop;
     }
 
     private Caller caller(HttpServerRequest request, Identities who) {

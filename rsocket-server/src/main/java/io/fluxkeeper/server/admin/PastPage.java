@@ -113,15 +113,23 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
         }
         change.query().allowOnly(Set.of("path"));
         ZnodePath path = change.query().requiredZnode("path");
+        Mono<ServerReply> purge = adminQuery.submit(
+                new ClientRequest.Multi(List.of(new RecipeOperation.Purge(path)), null), change.who());
+        // A mistyped path leaves the secret in place. The history is read first, because the purge empties it.
         return adminQuery
-                .submit(new ClientRequest.Multi(List.of(new RecipeOperation.Purge(path)), null), change.who())
-                .map(reply ->
-                        AdminResponse.json(new Purged(path.value(), reply.zxid().toString())));
+                .submit(new ClientRequest.GetHistory(path, null, 1, 0, 1, ReadStamp.NONE))
+                .map(history -> !((ServerReply.History) history).entries().isEmpty())
+                .onErrorReturn(true)
+                .flatMap(known -> purge.map(reply -> AdminResponse.json(new Purged(
+                        path.value(),
+                        reply.zxid().toString(),
+                        known ? null : path + " does not exist and is not in the change log; check its spelling"))));
     }
 
     private record Forecast(@Nullable String obstacle) {}
 
-    private record Purged(String path, String zxid) {}
+    private record Purged(
+            String path, String zxid, @Nullable String warning) {}
 
     /** Parses a required parameter as a zxid, an age or a past time. A time must name its zone, since the caller's is unknown. */
     static PointInTime pointInTime(AdminRequest query, String name) {

@@ -83,7 +83,7 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
 
     @Override
     public Mono<AdminResponse> change(AdminWrite change) {
-        change.query().allowOnly(Set.of("program"));
+        change.query().allowOnly(Set.of("program", "replace"));
         String name = nameIn(change.query());
         String wrong = Users.validateName(name);
         if (wrong != null) {
@@ -92,11 +92,16 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
         String program = change.query().text("program");
         if (program != null && change.method().equals(HttpMethod.POST)) {
             requireSecureChannel(change);
-            return client.call(admin -> admin.users().addToken(name, program))
-                    .map(token -> AdminResponse.json(Map.of("name", name, "token", token)));
+            boolean replace = change.query().number("replace", 0, 1, 1) == 1;
+            return client.call(admin -> admin.users().issueToken(name, program, replace))
+                    .map(issued -> AdminResponse.json(
+                            Map.of("name", name, "token", issued.token(), "replaced", issued.replaced())));
         }
-        Mono<Void> done = program == null ? changeUser(name, change) : revokeToken(name, program, change);
-        return done.thenReturn(AdminResponse.json(Map.of("name", name)));
+        change.query().allowOnly(Set.of("program"));
+        return program == null
+                ? changeUser(name, change).thenReturn(AdminResponse.json(Map.of("name", name)))
+                : revokeToken(name, program, change)
+                        .map(revoked -> AdminResponse.json(Map.of("name", name, "revoked", revoked)));
     }
 
     private Mono<Void> changeUser(String name, AdminWrite change) {
@@ -112,11 +117,11 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
         };
     }
 
-    private Mono<Void> revokeToken(String name, String program, AdminWrite change) {
+    private Mono<Boolean> revokeToken(String name, String program, AdminWrite change) {
         if (!change.method().equals(HttpMethod.DELETE)) {
             throw change.wrongMethod("POST and DELETE for tokens");
         }
-        return client.call(admin -> admin.users().removeToken(name, program));
+        return client.call(admin -> admin.users().revokeToken(name, program));
     }
 
     private void requireSecureChannel(AdminWrite change) {

@@ -124,7 +124,12 @@ final class RevocationWatcher implements FrontStream {
             currentAsOf = items.get(items.size() - 1).zxid();
         }
         if (removed) {
-            connections().forEach(connection -> connection.outbox().add(() -> closeIfRevoked(connection)));
+            // Close after the batch's replies, because a client that has replaced its own token must learn of its
+            // success.
+            connections()
+                    .forEach(connection -> connection
+                            .outbox()
+                            .add(() -> connection.outbox().flushLater(() -> closeIfRevoked(connection))));
         }
     }
 

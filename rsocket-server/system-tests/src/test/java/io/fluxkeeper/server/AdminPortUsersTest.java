@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.operator.CommandLines;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -131,5 +132,45 @@ class AdminPortUsersTest {
         assertThat(refused.body()).contains("this user is not an operator; operators are listed in access.super");
         assertThat(as("nobody:" + token).statusCode()).isEqualTo(401);
         assertThat(as("anna:secret").statusCode()).isEqualTo(401); // only the client port accepts passwords
+    }
+
+    @Test
+    void anOperatorWhoReplacesTheirOwnTokenGetsTheNewOne() throws Exception {
+        String token = operator.admin().users().addToken("anna", "own").block(SOON);
+        URI uri = URI.create("http://" + server.adminAddress().orElseThrow() + "/users/anna?program=own");
+
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(uri)
+                        .header("Authorization", "Bearer anna:" + token)
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+
+        assertThat(response.body()).contains("\"replaced\":true", "\"token\":");
+        assertThat(as("anna:" + token).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void aCommandThatReplacesItsOwnTokenPrintsTheNewOne() throws Exception {
+        String token = operator.admin().users().addToken("anna", "cli").block(SOON);
+
+        CommandLines.Run run = new CommandLines(server.clientAddress().toString())
+                .run("--auth", "user:anna:" + token, "users", "token", "anna", "cli");
+
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(as("anna:" + run.out().strip()).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void anAclForAMistypedUserGetsAWarning() {
+        CommandLines commands = new CommandLines(server.clientAddress().toString());
+        String token = "--token-file=" + directory.resolve("operator.token");
+
+        assertThat(commands.run(token, "create", "--acl", "user:ana:r", "/acl").err())
+                .contains("there is no user ana");
+        assertThat(commands.run(token, "setacl", "/acl", "user:anna:r,user:brt:r")
+                        .err())
+                .contains("there is no user brt")
+                .doesNotContain("anna");
     }
 }

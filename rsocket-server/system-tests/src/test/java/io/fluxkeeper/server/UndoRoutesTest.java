@@ -134,6 +134,7 @@ class UndoRoutesTest {
         assertThat(diff.at("/items/0/then/data").binaryValue()).asString().isEqualTo("v1");
 
         JsonNode purged = expect(200, "DELETE", "/past?path=/paged");
+        assertThat(purged.hasNonNull("warning")).isFalse();
         assertThat(expect(410, "GET", page).get("error").asText()).contains("purged");
         assertThat(get("/past?path=/paged").at("/reach/zxid")).isEqualTo(purged.get("zxid"));
     }
@@ -253,5 +254,11 @@ class UndoRoutesTest {
                     .startsWith(i + "x")
                     .hasSizeGreaterThan(1_000_000);
         }
+    }
+
+    @Test
+    void purgingAMistypedPathGetsAWarning() throws Exception {
+        assertThat(expect(200, "DELETE", "/past?path=/mistyped").path("warning").asText())
+                .contains("check its spelling");
     }
 }

@@ -112,6 +112,9 @@ final class CreateCommand extends ServiceCommand {
         byte[] value = source.bytes(data, environment());
         service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
+        if (acl != null) {
+            acl.warnOfUnknownUsers(service, environment().console());
+        }
         CreateSpec wanted = wanted().data(value);
         ServerReply.Created created;
         try {

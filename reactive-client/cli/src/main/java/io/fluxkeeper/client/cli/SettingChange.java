@@ -37,7 +37,8 @@ record SettingChange(String name, long value, boolean bare) {
             if (name.contains("Bytes")) {
                 return new SettingChange(name, bytesOf(value), false);
             }
-            throw malformed(text);
+            throw new IllegalArgumentException(malformed(text).getMessage()
+                    + (value.matches("[0-9.]+ ?[a-zA-Z]+") ? "; a unit needs a name with Millis or Bytes" : ""));
         }
     }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
             "users                     list all users and the names of their tokens",
             "users add NAME            add a user",
             "users passwd NAME         change a user's password",
-            "users token NAME PROGRAM  create and print a program's token, or revoke it with --remove",
+            "users token NAME PROGRAM  print a new token for a program, and revoke its old one",
             "users remove NAME         remove a user and close the user's connections",
             "",
             "Passwords are read from the terminal, or from standard input.",
@@ -45,6 +45,13 @@ final class UsersCommand extends ServiceCommand {
             order = 2,
             description = "Revoke the token instead of creating it. Only for 'users token'.")
     private boolean remove;
+
+    @Option(
+            names = "--no-replace",
+            order = 3,
+            description =
+                    "Fail if the program already has a token, instead of revoking that one. Only for 'users token'.")
+    private boolean noReplace;
 
     @Parameters(
             arity = "0..3",
@@ -74,8 +81,15 @@ final class UsersCommand extends ServiceCommand {
                             ? "--no-password is allowed only with 'users add'"
                             : "--remove is allowed only with 'users token'");
         }
+        if (noReplace && (remove || !action.equals("token"))) {
+            throw usageError("--no-replace is allowed only when 'users token' creates a token");
+        }
         if (action.isEmpty()) {
             list(service);
+        } else if (remove) {
+            revokeToken(words.get(1), words.get(2), service);
+        } else if (action.equals("token")) {
+            issueToken(words.get(1), words.get(2), service);
         } else {
             change(action, words.get(1), service);
         }
@@ -104,23 +118,44 @@ final class UsersCommand extends ServiceCommand {
         String password = action.equals("passwd") || action.equals("add") && !noPassword ? password(name) : null;
         service.begin(); // restart the timeout: typing the password must not count against it
         UserAccounts users = service.forWrites().admin().users();
-        String token = null;
         if (action.equals("add")) {
             service.awaitDone(users.add(name, password));
         } else if (password != null) {
             service.awaitDone(users.setPassword(name, password));
-        } else if (action.equals("remove")) {
-            service.awaitDone(users.remove(name));
-        } else if (remove) {
-            service.awaitDone(users.removeToken(name, words.get(2)));
         } else {
-            token = service.awaitWrite(users.addToken(name, words.get(2)));
+            service.awaitDone(users.remove(name));
         }
-        String made = token;
-        print(() -> made == null ? name : made, () -> {
-            JsonLine line = new JsonLine().put("name", name);
-            return made == null ? line : line.put("token", made);
-        });
+        print(() -> name, () -> new JsonLine().put("name", name));
+    }
+
+    /** Scripts rotate a token by repeating the command, so replacing one is no error. */
+    private void issueToken(String name, String program, BlockingClient service) throws InterruptedException {
+        UserAccounts.IssuedToken issued =
+                service.awaitWrite(service.forWrites().admin().users().issueToken(name, program, !noReplace));
+        print(
+                issued::token,
+                () -> new JsonLine()
+                        .put("name", name)
+                        .put("token", issued.token())
+                        .put("replaced", issued.replaced()));
+        if (issued.replaced()) {
+            environment()
+                    .console()
+                    .printError("warning: the earlier token " + program + " of " + name
+                            + " is now revoked, and its programs are disconnected until they get the new one"
+                            + " (--no-replace prevents this)");
+        }
+    }
+
+    private void revokeToken(String name, String program, BlockingClient service) throws InterruptedException {
+        boolean revoked = service.awaitWrite(service.forWrites().admin().users().revokeToken(name, program));
+        print(() -> name, () -> new JsonLine().put("name", name).put("revoked", revoked));
+        if (!revoked) {
+            environment()
+                    .console()
+                    .printError("warning: nothing was revoked, because " + name + " has no token named " + program
+                            + "; 'fluxkeeper users' lists the tokens");
+        }
     }
 
     private String password(String name) throws InterruptedException {

@@ -122,4 +122,29 @@ class UsersCommandIT {
         assertThat(refused.code()).isEqualTo(Cli.USAGE);
         assertThat(refused.err()).contains(why);
     }
+
+    @Test
+    void replacingATokenIsReportedAndCanBeForbidden() {
+        account = new Account(null, new TreeMap<>()).toBytes();
+        assertThat(run("", "token", "anna", "job").err()).isEmpty();
+
+        CliResult second = run("", "token", "anna", "job");
+        assertThat(second.code()).isZero();
+        assertThat(second.err()).contains("the earlier token job of anna is now revoked");
+
+        CliResult third = run("", "token", "--no-replace", "anna", "job");
+        assertThat(third.code()).isEqualTo(Cli.REFUSED);
+        assertThat(third.out()).isEmpty();
+        assertThat(Account.of(account).tokenHash(second.out().strip())).isNotNull();
+    }
+
+    @Test
+    void revokingAMistypedTokenSaysThatNothingWasRevoked() {
+        account = new Account(null, new TreeMap<>()).withToken("job", "secret").toBytes();
+
+        CliResult run = run("", "--json", "token", "--remove", "anna", "jbo");
+
+        assertThat(run.err()).contains("nothing was revoked");
+        assertThat(run.out()).contains("\"revoked\":false");
+    }
 }
