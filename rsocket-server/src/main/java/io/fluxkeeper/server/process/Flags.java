@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
             "Runs one peer of a Fluxkeeper ensemble.",
             "Without options, runs a single peer for development: clients at 127.0.0.1:7400, data in ./fluxkeeper-data.",
             "`fluxkeeper server restore FILE [OPTIONS]` restores a backup into the data directory instead.",
+            "`fluxkeeper server check FILE [OPTIONS]` checks a configuration, and starts nothing.",
             "Other subcommands: extract, import-zookeeper, export-zookeeper, inspect, verify. Each accepts --help.",
             ""
         },
@@ -99,6 +100,14 @@ public final class Flags {
 
     @Option(names = "--version", versionHelp = true, description = "Print the version.")
     boolean version;
+
+    /** Names the configuration file in place of {@code --config}. */
+    public void setConfig(Path file) {
+        if (config != null) {
+            throw new ConfigException("config: name only one file, not both " + config + " and " + file);
+        }
+        config = file;
+    }
 
     /** Whether there are no flags at all. */
     public boolean hasNoFlags() {

@@ -39,7 +39,8 @@ public final class NetworkWait {
         return problem;
     }
 
-    private static @Nullable String problem(ServerConfig config) {
+    /** Returns null if every address is usable now, and otherwise the problem. */
+    public static @Nullable String problem(ServerConfig config) {
         TlsSettings tls = config.tls();
         List<String> hosts = Stream.of(
                         config.clients(),

@@ -21,6 +21,8 @@ public final class Tools {
     private static final Map<String, Supplier<Tool>> ALL = Map.of(
             BackupCommand.NAME,
             BackupCommand::new,
+            CheckCommand.NAME,
+            CheckCommand::new,
             ExportZooKeeperCommand.NAME,
             ExportZooKeeperCommand::new,
             ExtractCommand.NAME,

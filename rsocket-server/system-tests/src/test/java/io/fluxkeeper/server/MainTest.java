@@ -244,4 +244,32 @@ class MainTest {
         assertThat(run(() -> parts, (server, timeout, ended) -> {}, arguments)).isEqualTo(code);
         assertThat(text(err)).contains(message).hasLineCount(1);
     }
+
+    private int check(String yaml) throws IOException {
+        Path file = Files.writeString(directory.resolve("peer.yaml"), yaml.replace("DIR", directory.toString()));
+        return run(() -> parts, (server, timeout, ended) -> {}, "check", file.toString());
+    }
+
+    @Test
+    void checkCreatesNothing() throws IOException {
+        assertThat(check("{data: DIR/data, journal.directory: DIR/journal, audit: DIR/logs/audit}"))
+                .isZero();
+
+        assertThat(text(out)).endsWith("the configuration is valid\n");
+        assertThat(directory.toFile().list()).containsExactly("peer.yaml");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {dta: DIR} | did you mean "data"
+            {data: DIR/peer.yaml/data} | is not a directory
+            {audit: DIR} | must be a file
+            {admin: "0.0.0.0:7400"} | port 7400 is used twice
+            {tls: {certificate: DIR/none.pem, clients: required}} | none.pem
+            """)
+    void checkFindsMistakes(String yaml, String message) throws IOException {
+        assertThat(check(yaml)).isEqualTo(2);
+
+        assertThat(text(err)).contains(message).hasLineCount(1);
+    }
 }

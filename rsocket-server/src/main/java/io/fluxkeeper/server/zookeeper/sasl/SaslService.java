@@ -25,6 +25,11 @@ public final class SaslService {
         return new SaslService(JaasSection.read(settings));
     }
 
+    /** Like {@link #of}, but starts nothing. */
+    public static void check(SaslSettings settings) {
+        JaasSection.read(settings);
+    }
+
     public SaslExchange begin(InetSocketAddress client) {
         return new SaslExchange(this, mechanism, client);
     }

@@ -1,0 +1,190 @@
+package io.fluxkeeper.server.tool;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.core.journal.SplitDirectories;
+import io.fluxkeeper.server.StartException;
+import io.fluxkeeper.server.config.AuditTarget;
+import io.fluxkeeper.server.config.ConfigException;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.ConfigText;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.SaslSettings;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsSettings;
+import io.fluxkeeper.server.migration.Tool;
+import io.fluxkeeper.server.process.AuditFile;
+import io.fluxkeeper.server.process.DataOverride;
+import io.fluxkeeper.server.process.Flags;
+import io.fluxkeeper.server.process.NetworkWait;
+import io.fluxkeeper.server.runtime.TlsPorts;
+import io.fluxkeeper.server.zookeeper.sasl.SaslService;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code fluxkeeper server check FILE}: finds what would keep a peer from starting. Safe beside a running peer. */
+@Command(
+        name = "fluxkeeper server check",
+        sortOptions = false,
+        usageHelpWidth = 120,
+        description = {
+            "Checks a peer's configuration and the files that it names, without starting or changing anything.",
+            "Run it as the peer's user, with the options and the heap size that the peer will start with.",
+            ""
+        },
+        footer = {"", "Exit codes: 0 valid, possibly with warnings; 2 wrong usage or configuration."})
+final class CheckCommand extends Tool {
+    static final String NAME = "check";
+
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "The configuration file; the same as --config.")
+    private @Nullable Path file;
+
+    @Mixin
+    private Flags flags = new Flags();
+
+    @Override
+    public void run(TerminalOutput out) throws UsageException {
+        if (file != null) {
+            flags.setConfig(file);
+        }
+        if (flags.hasNoFlags()) {
+            throw new UsageException("name the configuration file to check");
+        }
+        ConfigText text = flags.toText();
+        ServerConfig config = ServerConfig.of(text);
+        Path overridden = flags.overriddenData();
+        if (overridden != null) {
+            DataOverride.check(config, overridden);
+        }
+        Map<String, HostPort> ports = ports(config);
+        requireDistinct(ports);
+        checkDirectories(config);
+        checkAudit(text.get(ConfigKey.AUDIT), config.data());
+        checkCredentials(config);
+        if (config.tls() == null && text.has(ConfigKey.TLS_CERTIFICATE)) {
+            out.println("warning: tls.certificate has no effect, because tls.clients and tls.peers are off");
+        }
+        String offline = NetworkWait.problem(config);
+        if (offline != null) {
+            out.println("warning: on this machine, " + offline);
+        }
+        out.println("peer " + config.id() + " of " + config.ensemble().keySet() + ", " + config.consensus()
+                + ", data in " + config.data());
+        ports.forEach((who, address) -> out.println(who + " at " + address));
+        out.println("the configuration is valid");
+    }
+
+    private static Map<String, HostPort> ports(ServerConfig config) {
+        TlsSettings tls = config.tls();
+        Map<String, HostPort> ports = new LinkedHashMap<>();
+        add(ports, "clients", config.clients());
+        add(ports, "peers", config.isAlone() && config.peers().port() == 0 ? null : config.peers());
+        add(ports, "WebSocket clients", config.webSocket());
+        add(ports, "ZooKeeper clients", config.zooKeeper());
+        add(
+                ports,
+                "ZooKeeper clients with TLS",
+                tls == null ? null : tls.zooKeeper().securePort());
+        add(ports, "administration", config.admin());
+        return ports;
+    }
+
+    private static void add(Map<String, HostPort> ports, String who, @Nullable HostPort address) {
+        if (address != null) {
+            ports.put(who, address);
+        }
+    }
+
+    private static void requireDistinct(Map<String, HostPort> ports) {
+        ports.forEach((who, address) -> ports.forEach((other, otherAddress) -> {
+            if (!who.equals(other) && covers(address, otherAddress)) {
+                throw new ConfigException(
+                        "port " + address.port() + " is used twice, for " + who + " and for " + other);
+            }
+        }));
+    }
+
+    private static boolean covers(HostPort one, HostPort other) {
+        if (one.port() == 0 || one.port() != other.port()) {
+            return false;
+        }
+        InetSocketAddress address = one.socketAddress();
+        return address.equals(other.socketAddress())
+                || !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
+    }
+
+    private static void checkDirectories(ServerConfig config) {
+        Path journal = config.journalDirectory();
+        requireWritable(ConfigKey.DATA, config.data());
+        if (journal != null) {
+            requireWritable(ConfigKey.JOURNAL_DIRECTORY, journal);
+        }
+        try {
+            if (Files.exists(config.data())) {
+                SplitDirectories.check(new DiskFiles(config.data()), journal);
+            }
+            Path logged = journal == null ? config.data() : journal;
+            PeerId writer = Files.exists(logged) ? JournalRecovery.writerOf(new DiskFiles(logged)) : null;
+            if (writer != null && !writer.equals(config.id())) {
+                throw new ConfigException(
+                        "id: " + logged + " has the data of peer " + writer + ", not of peer " + config.id());
+            }
+        } catch (DataDirectoryException misplaced) {
+            throw new ConfigException(String.valueOf(misplaced.getMessage()));
+        } catch (IOException unreadable) {
+            // A running peer may just have deleted a segment. Damage is for `verify` to find.
+        }
+    }
+
+    private static void checkAudit(AuditTarget audit, Path data) {
+        if (!audit.on()) {
+            return;
+        }
+        AuditFile.requireValidName(audit, data);
+        Path log = audit.in(data).toAbsolutePath();
+        if (!Files.exists(log)) {
+            requireWritable(ConfigKey.AUDIT, Objects.requireNonNull(log.getParent()));
+        } else if (Files.isDirectory(log) || !Files.isWritable(log)) {
+            throw new ConfigException("audit: " + log + " must be a file that this user can write");
+        }
+    }
+
+    /** A peer creates missing directories, so the nearest one that exists decides. */
+    private static void requireWritable(ConfigKey<?> key, Path directory) {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+            throw new ConfigException(key.name() + ": " + directory + " cannot be used, because " + existing
+                    + (Files.isDirectory(existing) ? " is not writable for this user" : " is not a directory"));
+        }
+    }
+
+    /** Loads the files as a starting peer does, which also logs the same warnings about its certificates. */
+    private static void checkCredentials(ServerConfig config) {
+        try {
+            TlsPorts.ofPeers(config).close();
+            TlsPorts.ofClients(config, false).close();
+        } catch (StartException unusable) {
+            throw new ConfigException(String.valueOf(unusable.getMessage()));
+        }
+        SaslSettings sasl = config.sasl();
+        if (sasl != null) {
+            SaslService.check(sasl);
+        }
+    }
+}
