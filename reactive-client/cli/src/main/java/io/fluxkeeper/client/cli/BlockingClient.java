@@ -64,8 +64,8 @@ final class BlockingClient implements AutoCloseable {
     private final Supplier<FluxkeeperClientBuilder> allPeersBuilder;
 
     private final Mono<FluxkeeperClient> withoutSession;
-    private final Function<List<String>, Mono<List<PeerStatus>>> statusesAt;
     private final Supplier<FluxkeeperClientBuilder> single;
+    private final Consumer<FluxkeeperClientBuilder> tls;
     private final List<String> each;
     private final ZnodePath root;
     private final String addresses;
@@ -80,6 +80,7 @@ final class BlockingClient implements AutoCloseable {
     private Mono<List<PeerStatus>> statuses;
     private boolean inSession;
     private boolean unanswered;
+    private boolean written;
     private boolean noticePrinted;
 
     /**
@@ -102,7 +103,7 @@ final class BlockingClient implements AutoCloseable {
     BlockingClient(
             String[] addresses,
             Duration timeout,
-            Map<String, String> credentials,
+            Map<String, Supplier<String>> credentials,
             Consumer<FluxkeeperClientBuilder> tls,
             Console console,
             LongSupplier nanoTime) {
@@ -111,6 +112,7 @@ final class BlockingClient implements AutoCloseable {
         this.addresses = formatAddresses(addresses);
         this.timeout = timeout;
         this.console = console;
+        this.tls = tls;
         this.addCredentials = builder -> credentials.forEach(builder::authenticate);
         this.allPeersBuilder = () -> {
             FluxkeeperClientBuilder all =
@@ -136,13 +138,6 @@ final class BlockingClient implements AutoCloseable {
 
         this.withoutSession = builder.withoutSession().connect();
         this.statuses = builder.statusOfAllPeers(timeout).collectList();
-        this.statusesAt = peerAddresses -> {
-            FluxkeeperClientBuilder others = FluxkeeperClient.builder().addresses(peerAddresses.toArray(String[]::new));
-            tls.accept(others);
-            addCredentials.accept(others);
-            return others.statusOfAllPeers(timeout.compareTo(SHORT_TIMEOUT) < 0 ? timeout : SHORT_TIMEOUT)
-                    .collectList();
-        };
     }
 
     private static String formatAddresses(String... addresses) {
@@ -166,6 +161,12 @@ final class BlockingClient implements AutoCloseable {
         deadlineNanos = NEVER;
         noticePrinted = false;
         unanswered = false;
+        written = false;
+    }
+
+    /** Whether a write of the current command has succeeded. */
+    boolean hasWritten() {
+        return written;
     }
 
     /**
@@ -213,9 +214,12 @@ final class BlockingClient implements AutoCloseable {
         return all;
     }
 
-    /** Returns the status of the given addresses, with a short timeout for unresponsive peers. */
-    List<PeerStatus> statusOf(List<String> peerAddresses) throws InterruptedException {
-        return await(statusesAt.apply(peerAddresses));
+    /** Returns the status of any address, with a short timeout for an unresponsive peer. */
+    Mono<PeerStatus> statusOf(String address) {
+        return single.get()
+                .addresses(address)
+                .statusOfAllPeers(timeout.compareTo(SHORT_TIMEOUT) < 0 ? timeout : SHORT_TIMEOUT)
+                .single();
     }
 
     /**
@@ -239,6 +243,15 @@ final class BlockingClient implements AutoCloseable {
                 .map(value -> new PeerResponse<>(address, value, null))
                 .timeout(timeout.plus(RESPONSE_WAIT_MIN))
                 .onErrorResume(failure -> Mono.just(new PeerResponse<>(address, null, failure)));
+    }
+
+    /** Sends a request to one of these peers without credentials, because an operator token is valid at only one peer. */
+    <T> Mono<T> queryAnonymously(List<String> peerAddresses, Function<FluxkeeperClient, Mono<T>> request) {
+        FluxkeeperClientBuilder builder = FluxkeeperClient.builder()
+                .addresses(peerAddresses.toArray(String[]::new))
+                .requestTimeout(timeout);
+        tls.accept(builder);
+        return Mono.usingWhen(builder.withoutSession().connect(), request, FluxkeeperClient::close);
     }
 
     /**
@@ -303,7 +316,9 @@ final class BlockingClient implements AutoCloseable {
     /** Waits for the response to a write. If none arrives, reports that the outcome is unknown. */
     <T> T awaitWrite(Mono<T> mono) throws InterruptedException {
         try {
-            return present(awaitWithDeadline(mono));
+            T result = present(awaitWithDeadline(mono));
+            written = true;
+            return result;
         } catch (InterruptedException interruption) {
             console.printError("interrupted: the write may or may not have been applied");
             throw interruption;

@@ -67,6 +67,9 @@ public final class Cli {
         commandLine.setUnmatchedOptionsArePositionalParams(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setUsageHelpAutoWidth(true);
+        commandLine
+                .getHelpSectionMap()
+                .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandList::render);
         commandLine.setOut(new PrintWriter(console.stdout(), true, StandardCharsets.UTF_8));
         commandLine.setErr(new PrintWriter(console.stderr(), true, StandardCharsets.UTF_8));
         commandLine.setParameterExceptionHandler(

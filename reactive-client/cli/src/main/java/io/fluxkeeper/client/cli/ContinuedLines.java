@@ -71,7 +71,7 @@ final class ContinuedLines {
 
     private static boolean isCommand(String word) {
         return ShellCommand.EXIT_WORDS.contains(word)
-                || RootCommand.SUBCOMMANDS.stream()
+                || CommandList.TYPES.stream()
                         .map(type -> Objects.requireNonNull(type.getAnnotation(Command.class)))
                         .anyMatch(command -> command.name().equals(word)
                                 || List.of(command.aliases()).contains(word));

@@ -16,6 +16,7 @@ import reactor.core.publisher.Mono;
 @Command(
         name = "diff",
         sortOptions = false,
+        preprocessor = PointOptionAlias.class,
         description = {
             "Lists the znodes of a subtree that were added, deleted or changed since a point in time.",
             "Exits with 0 whether or not there are differences, and with 1 if the list is incomplete.",

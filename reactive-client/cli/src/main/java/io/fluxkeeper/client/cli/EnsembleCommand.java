@@ -2,16 +2,15 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.EnsembleMembers;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.PeerOperations;
-import io.fluxkeeper.client.PeerStatus;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.protocol.ServerReply.Member;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,6 +18,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Shows or changes the membership of the ensemble. */
 @Command(
@@ -27,14 +28,19 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the members of the ensemble, or changes them without a restart.",
             "Start each new peer, before or after this command, with all members listed in its --ensemble option.",
-            "Shows the progress of a change until it is committed; Ctrl-C does not cancel the change.",
-            "A replaced peer may still be copying the data then.",
+            "Shows the progress of a change until it is committed, for at most --timeout if that is given.",
+            "Neither a timeout nor Ctrl-C cancels the change.",
+            "A replaced peer may still be copying the data when the command ends.",
             ""
         })
 final class EnsembleCommand extends ServiceCommand {
-    private static final List<String> HEADER = List.of("ID", "ADDRESS", "WANTED", "VOTES", "NOW");
-    private static final String NONE = "-";
-    private static final long POLL_MILLIS = 500;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** Without {@code --timeout}, how long to wait while no peer copies data. New peers may be started after the command. */
+    private static final Duration STALL_MAX = Duration.ofMinutes(10);
+
+    /** How long a poll may take even after the timeout, so that a dead member does not hide the result. */
+    private static final Duration POLL_TIME_MIN = Duration.ofSeconds(4);
 
     @Parameters(
             arity = "0..*",
@@ -56,38 +62,130 @@ final class EnsembleCommand extends ServiceCommand {
     @Spec
     private @Nullable CommandSpec spec;
 
+    private List<String> shown = List.of();
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
         Map<Integer, String> changes = changes();
-        FluxkeeperClient client = changes.isEmpty() ? service.forReads() : service.forWrites();
-        if (!changes.isEmpty()) {
-            EnsembleMembers members = client.admin().members();
-            try {
-                service.awaitDone(all ? members.replace(changes) : members.change(changes));
-            } catch (IllegalArgumentException wrong) {
-                throw usageError(String.valueOf(wrong.getMessage()));
-            }
+        if (changes.isEmpty()) {
+            show(service.await(MemberTable.read(service, service.forReads(), Zxid.ZERO)), true);
+            return Cli.OK;
         }
-        List<List<String>> shown = List.of();
+        long startNanos = System.nanoTime();
+        FluxkeeperClient client = service.forWrites();
+        EnsembleMembers members = client.admin().members();
+        MembershipChange change = new MembershipChange(service.await(members.list()), changes, all);
+        Mono<Zxid> write =
+                (all ? members.replace(changes) : members.change(changes)).then(Mono.fromSupplier(client::lastSeen));
+        Zxid written;
+        try {
+            written = service.awaitWrite(change.removed().isEmpty() ? write : write.or(seenElsewhere(service, change)));
+        } catch (IllegalArgumentException wrong) {
+            throw usageError(String.valueOf(wrong.getMessage()));
+        }
+        change.unknown()
+                .forEach(id -> environment()
+                        .console()
+                        .printError("warning: peer " + id + " is not a member, so there was nothing to remove"));
+        return follow(service, change, poll(service, client, change, written), startNanos);
+    }
+
+    /** A removed observer may be cut off before it can answer the write. Never ends by itself: the write has the timeout. */
+    private static Mono<Zxid> seenElsewhere(BlockingClient service, MembershipChange change) {
+        return Mono.defer(() -> service.queryAnonymously(
+                        change.remainingAddresses(),
+                        other -> other.admin()
+                                .members()
+                                .list()
+                                .filter(change::isRecordedIn)
+                                .repeatWhenEmpty(polls -> polls.delayElements(POLL_INTERVAL))))
+                .map(ServerReply.Members::zxid)
+                .delaySubscription(POLL_INTERVAL, Schedulers.boundedElastic())
+                .onErrorResume(unavailable -> Mono.never());
+    }
+
+    /** The change may remove the only peer that accepts the command's credential, so the other members are asked too. */
+    private static Mono<MemberTable> poll(
+            BlockingClient service, FluxkeeperClient client, MembershipChange change, Zxid written) {
+        Mono<MemberTable> elsewhere = Mono.defer(() -> service.queryAnonymously(
+                change.remainingAddresses(), other -> MemberTable.read(service, other, written)));
+        return Mono.firstWithValue(
+                MemberTable.read(service, client, written),
+                elsewhere.delaySubscription(POLL_INTERVAL, Schedulers.boundedElastic()));
+    }
+
+    private int follow(BlockingClient service, MembershipChange change, Mono<MemberTable> poll, long startNanos)
+            throws InterruptedException {
+        Console console = environment().console();
+        boolean bounded = environment().root().hasTimeout() || noWait;
+        long timeout = service.timeout().toNanos();
+        long deadline = startNanos + (bounded ? timeout : STALL_MAX.toNanos());
+        long answeredNanos = System.nanoTime();
+        boolean explained = false;
         while (true) {
-            ServerReply.Members present = service.await(client.admin().members().list());
-            boolean done = changes.isEmpty() || noWait || isChangeComplete(present);
-            Map<String, String> roles = roles(service, present);
-            List<List<String>> rows = rows(present, roles);
-            if (environment().json()) {
-                if (done) {
-                    present.members().forEach(member -> print(() -> "", () -> json(member, roles)));
+            long left = Math.max(POLL_TIME_MIN.toNanos(), Math.min(timeout, deadline - System.nanoTime()));
+            MemberTable table = service.awaitEnd(poll.timeout(Duration.ofNanos(left))
+                            .onErrorComplete()
+                            .singleOptional())
+                    .orElse(null);
+            long now = System.nanoTime();
+            if (table == null) {
+                if (now - deadline >= 0 || now - answeredNanos >= timeout) {
+                    console.printError(
+                            "the change is recorded, but no member tells this command whether it is complete; run"
+                                    + " 'fluxkeeper ensemble' at one of "
+                                    + String.join(",", change.remainingAddresses()));
+                    return noWait ? Cli.OK : Cli.NOT_REACHABLE;
                 }
-            } else if (!rows.equals(shown)) {
-                OutputFormat.table(rows).forEach(environment().console().out()::println);
-                shown = rows;
+            } else if (noWait || table.pending().isEmpty() || change.isOverriddenIn(table.list())) {
+                return finish(change, table);
+            } else {
+                answeredNanos = now;
+                show(table, false);
+                if (!bounded && table.isCopying()) {
+                    deadline = now + STALL_MAX.toNanos();
+                } else if (now - deadline >= 0) {
+                    console.printError("the change is recorded, but not complete: " + table.describePending()
+                            + ". The ensemble keeps trying; to cancel the change, make the opposite one");
+                    return Cli.NOT_REACHABLE;
+                } else if (!explained && now - startNanos >= timeout) {
+                    explained = true;
+                    console.printError("the change is recorded, but " + table.describePending() + "; waiting for up to "
+                            + Arguments.TimeConverter.text(STALL_MAX) + " (--timeout)");
+                }
             }
-            if (done) {
-                printStoppablePeers(present, changes);
-                return Cli.OK;
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
+    private int finish(MembershipChange change, MemberTable table) {
+        Console console = environment().console();
+        show(table, true);
+        if (change.isOverriddenIn(table.list())) {
+            console.printError("the change was recorded, but a later change has overridden it");
+            return Cli.REFUSED;
+        }
+        String stoppable = change.removed().stream()
+                .filter(id -> table.pending().stream()
+                        .noneMatch(member -> member.peer().value() == id))
+                .map(String::valueOf)
+                .collect(Collectors.joining(", "));
+        if (!stoppable.isEmpty() && !environment().json()) {
+            console.out().println("Peers that can be stopped: " + stoppable);
+        }
+        return Cli.OK;
+    }
+
+    /** Prints the table if it has changed. JSON is printed only once, at the end. */
+    private void show(MemberTable table, boolean last) {
+        if (environment().json()) {
+            if (last) {
+                table.list().members().forEach(member -> print(() -> "", () -> table.json(member)));
             }
+        } else if (!table.lines().equals(shown)) {
+            shown = table.lines();
+            shown.forEach(environment().console().out()::println);
             environment().console().out().flush();
-            Thread.sleep(POLL_MILLIS);
         }
     }
 
@@ -112,86 +210,5 @@ final class EnsembleCommand extends ServiceCommand {
 
     private ParameterException usageError(String what) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), what);
-    }
-
-    private static boolean isChangeComplete(ServerReply.Members present) {
-        return present.members().stream()
-                .allMatch(member -> member.votes() == member.wanted().equals("voter"));
-    }
-
-    private void printStoppablePeers(ServerReply.Members present, Map<Integer, String> changes) {
-        List<Integer> gone = new ArrayList<>();
-        changes.forEach((id, memberAddress) -> {
-            if (memberAddress.equals(EnsembleMembers.NONE)
-                    && present.members().stream()
-                            .noneMatch(member -> member.peer().value() == id && member.votes())) {
-                gone.add(id);
-            }
-        });
-        if (!gone.isEmpty() && !environment().json()) {
-            environment()
-                    .console()
-                    .out()
-                    .println("Peers that can be stopped: "
-                            + String.join(
-                                    ", ", gone.stream().map(String::valueOf).toList()));
-        }
-    }
-
-    /** Returns the current role of each member, indexed by client address. */
-    private static Map<String, String> roles(BlockingClient service, ServerReply.Members present)
-            throws InterruptedException {
-        Map<String, String> roles = new HashMap<>();
-        for (BlockingClient.PeerResponse<ServerReply.Status> peer :
-                MemberQueries.ask(service, present, PeerOperations::status)) {
-            if (peer.value() != null) {
-                roles.put(peer.address(), describe(peer.value()));
-            }
-        }
-        // A member that runs an older release, or is not linked with the connected peer, is asked directly.
-        List<String> clientAddresses = present.members().stream()
-                .map(MemberQueries::clientAddress)
-                .filter(Objects::nonNull)
-                .filter(address -> !roles.containsKey(address))
-                .toList();
-        if (!clientAddresses.isEmpty()) {
-            for (PeerStatus peer : service.statusOf(clientAddresses)) {
-                ServerReply.Status status = peer.status();
-                roles.put(peer.address(), status == null ? "not reached" : describe(status));
-            }
-        }
-        return roles;
-    }
-
-    private static String describe(ServerReply.Status status) {
-        return switch (status.role()) {
-            case "LEADING" -> "leads";
-            case "FOLLOWING" -> status.serving() ? "follows" : "catches up";
-            case "LEARNING" -> "copies the state";
-            default -> "looks for a leader";
-        };
-    }
-
-    private static List<List<String>> rows(ServerReply.Members present, Map<String, String> roles) {
-        List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        for (Member member : present.members()) {
-            String address = member.address();
-            rows.add(List.of(
-                    member.peer().toString(),
-                    address == null ? NONE : address,
-                    member.wanted(),
-                    member.votes() ? "yes" : "no",
-                    roles.getOrDefault(String.valueOf(MemberQueries.clientAddress(member)), NONE)));
-        }
-        return rows;
-    }
-
-    private static JsonLine json(Member member, Map<String, String> roles) {
-        return new JsonLine()
-                .put("id", member.peer().value())
-                .put("address", member.address())
-                .put("wanted", member.wanted())
-                .put("votes", member.votes())
-                .put("now", roles.get(String.valueOf(MemberQueries.clientAddress(member))));
     }
 }

@@ -25,6 +25,14 @@ final class Failures {
         return exitCode(failure);
     }
 
+    /** Like {@link #report}, for a request that has failed after the same command has changed something. */
+    static int reportAfterWrite(Throwable failure, Console console) {
+        // A peer's "nothing was applied" refers to a single request, but a user would take it for the whole command.
+        console.printError("the command has made a change, but its next request failed: "
+                + describe(failure).replace("; nothing was applied", ""));
+        return exitCode(failure);
+    }
+
     /**
      * Whether the peer rejected the request as unsupported. Either the peer runs an older release, or the request needs
      * a higher semantics version than the ensemble has enabled.

@@ -17,20 +17,16 @@ import reactor.core.publisher.Mono;
 final class MemberQueries {
     static final String ALL = "Ask all members through one peer, instead of only those named by --connect.";
 
-    private static final int IN_FLIGHT_MAX = 8;
+    static final int IN_FLIGHT_MAX = 8;
 
     private MemberQueries() {}
 
     /** Returns one response per member, under the member's client address. */
     static <T> List<PeerResponse<T>> askAll(BlockingClient service, Function<PeerOperations, Mono<T>> request)
             throws InterruptedException {
-        return ask(service, service.await(service.forReads().admin().members().list()), request);
-    }
 
-    static <T> List<PeerResponse<T>> ask(
-            BlockingClient service, ServerReply.Members members, Function<PeerOperations, Mono<T>> request)
-            throws InterruptedException {
         FluxkeeperAdmin admin = service.forReads().admin();
+        ServerReply.Members members = service.await(admin.members().list());
         return service.awaitEnd(Flux.fromIterable(members.members())
                 .flatMapSequential(
                         member -> {
@@ -56,6 +52,11 @@ final class MemberQueries {
 
     static @Nullable String clientAddress(ServerReply.Member member) {
         String address = member.address();
-        return address == null ? null : address.replaceFirst(":\\d+(:\\d+)$", "$1");
+        return address == null ? null : clientAddress(address);
+    }
+
+    /** Turns {@code HOST:PEERPORT:CLIENTPORT} into {@code HOST:CLIENTPORT}. */
+    static String clientAddress(String address) {
+        return address.replaceFirst(":\\d+(:\\d+)$", "$1");
     }
 }

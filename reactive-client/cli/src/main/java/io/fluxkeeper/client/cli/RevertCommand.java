@@ -38,6 +38,7 @@ import reactor.core.publisher.Mono;
 @Command(
         name = "revert",
         sortOptions = false,
+        preprocessor = PointOptionAlias.class,
         description = {
             "Puts a subtree back as it was, after a preview.",
             "On a terminal, it asks first. Otherwise it needs --yes or --confirm, and exits with 1 without them.",

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,61 +30,14 @@ import picocli.CommandLine.Spec;
         versionProvider = RootCommand.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         description = {"Reads, writes and watches the znodes of a Fluxkeeper ensemble.", ""},
-        commandListHeading = "%nCommands (see COMMAND --help):%n",
+        commandListHeading = "",
         footer = {
             "",
-            "Run 'fluxkeeper server' to start a peer.",
-            "Run 'fluxkeeper backup' to save the whole state of an ensemble.",
+            "Run 'fluxkeeper COMMAND --help' for the details of a command.",
             "Exit codes: 0 success, 1 rejected by the service, 2 usage error,",
             "3 no peer reachable within --timeout."
         })
 final class RootCommand extends CommandEnvironment implements AutoCloseable {
-    /**
-     * All subcommands. They are listed here rather than in the {@code @Command} annotation, so that {@link Subcommands}
-     * can register only the one that the user runs.
-     */
-    static final List<Class<?>> SUBCOMMANDS = List.of(
-            CreateCommand.class,
-            GetCommand.class,
-            SetCommand.class,
-            PutCommand.class,
-            DeleteCommand.class,
-            CopyCommand.class,
-            MultiCommand.class,
-            LsCommand.class,
-            TreeCommand.class,
-            HistoryCommand.class,
-            DiffCommand.class,
-            RevertCommand.class,
-            PurgeCommand.class,
-            StatCommand.class,
-            CountCommand.class,
-            BiggestCommand.class,
-            GetAclCommand.class,
-            SetAclCommand.class,
-            QuotaCommand.class,
-            WhoAmICommand.class,
-            WatchCommand.class,
-            ObserveCommand.class,
-            MirrorCommand.class,
-            LockCommand.class,
-            LeadCommand.class,
-            StatusCommand.class,
-            PeersCommand.class,
-            HandoverCommand.class,
-            ClientsCommand.class,
-            TopCommand.class,
-            HoldersCommand.class,
-            SettingsCommand.class,
-            UsersCommand.class,
-            EnsembleCommand.class,
-            ExportCommand.class,
-            ImportCommand.class,
-            CompletionCommand.class,
-            ContextCommand.class,
-            ShellCommand.class,
-            HelpCommand.class,
-            VersionCommand.class);
 
     /** The address of a peer started without options. */
     static final String ADDRESS_DEFAULT = "127.0.0.1:7400";
@@ -163,6 +116,9 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
 
     @Spec
     private @Nullable CommandSpec spec;
+
+    /** The context that {@link #auth} came from, if any. */
+    private @Nullable Context authContext;
 
     private @Nullable BlockingClient service;
 
@@ -254,14 +210,17 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         switch (key) {
             case Context.CONNECT ->
                 addresses = Objects.requireNonNull(profile.get(key)).split("\\s*,\\s*", -1);
-            case Context.AUTH -> auth = profile.credential(System.getenv());
+            case Context.AUTH -> {
+                auth = profile.credential(System.getenv());
+                authContext = profile;
+            }
             case Context.TOKEN_FILE -> tokenFile = profile.file(key);
             default -> tls.applyContextValue(key, profile);
         }
     }
 
-    private Map<String, String> credentials() {
-        Map<String, String> credentials = new LinkedHashMap<>();
+    private Map<String, Supplier<String>> credentials() {
+        Map<String, Supplier<String>> credentials = new LinkedHashMap<>();
         if (auth != null && !auth.isEmpty()) { // an empty environment variable counts as unset
             if (auth.indexOf(':') < 1) {
                 throw new ParameterException(
@@ -274,19 +233,44 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
                 throw new ParameterException(Objects.requireNonNull(spec).commandLine(), altered.getMessage(), altered);
             }
             boolean user = auth.startsWith(USER) && auth.indexOf(':', USER.length()) > 0;
-            credentials.put(user ? "user" : "digest", user ? auth.substring(USER.length()) : auth);
+            int start = user ? USER.length() : 0;
+            String first = auth.substring(start);
+            Context profile = authContext;
+            credentials.put(
+                    user ? "user" : "digest",
+                    profile != null && canReread(profile.file(Context.PASSWORD_FILE))
+                            ? () -> Objects.requireNonNull(profile.credential(System.getenv()))
+                                    .substring(start)
+                            : () -> first);
         }
-        if (tokenFile != null) {
-            try {
-                credentials.put("super", Files.readString(tokenFile).strip());
-            } catch (IOException unreadable) {
-                throw new ParameterException(
-                        Objects.requireNonNull(spec).commandLine(),
-                        "--token-file: " + tokenFile + " cannot be read",
-                        unreadable);
-            }
+        Path file = tokenFile;
+        if (file != null) {
+            String first = readToken(file);
+            credentials.put("super", canReread(file) ? () -> readToken(file) : () -> first);
         }
         return credentials;
+    }
+
+    /** A pipe, such as a shell's process substitution, can be read only once. */
+    private static boolean canReread(@Nullable Path file) {
+        return file != null && Files.isRegularFile(file);
+    }
+
+    private String readToken(Path file) {
+        try {
+            return Files.readString(file).strip();
+        } catch (IOException unreadable) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--token-file: " + file + " cannot be read",
+                    unreadable);
+        }
+    }
+
+    /** Whether the user has given {@code --timeout}, before or after the command's name. */
+    boolean hasTimeout() {
+        return Objects.requireNonNull(spec).commandLine().getParseResult().asCommandLineList().stream()
+                .anyMatch(command -> command.getParseResult().hasMatchedOption("--timeout"));
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.Zxid;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -13,11 +15,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParentCommand;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Base class of the commands that send requests to the service and print the responses. */
 abstract class ServiceCommand implements Callable<Integer> {
+    private static final String CONNECTED = "connected again";
+    private static final Duration OUTAGE_POLL_INTERVAL = Duration.ofMillis(500);
+
     @ParentCommand
     private @Nullable CommandEnvironment environment;
 
@@ -38,6 +44,11 @@ abstract class ServiceCommand implements Callable<Integer> {
         } catch (SessionExpiredException expired) {
             service.forgetClient();
             throw expired;
+        } catch (RetryableException unanswered) {
+            if (!service.hasWritten()) {
+                throw unanswered;
+            }
+            code = Failures.reportAfterWrite(unanswered, environment().console());
         } finally {
             outageReports.dispose();
             if (staleAt != null) {
@@ -95,18 +106,20 @@ abstract class ServiceCommand implements Callable<Integer> {
         return environment().console().out().checkError();
     }
 
-    /** Until the command ends, tells the user when no peer can be reached, and when one can again. */
+    /** Until the command ends, tells the user why the client is disconnected, and when it is connected again. */
     final void reportOutages(FluxkeeperClient client) {
         Console console = environment().console();
+        Flux<String> outage = Flux.interval(console.noticeDelay(), OUTAGE_POLL_INTERVAL)
+                .onBackpressureDrop()
+                .map(poll -> client.connectionRefusal().orElse("no peer can be reached") + "; still trying");
         outageReports.update(client.sessionStates()
                 .filter(state -> !state.isLast())
                 .map(SessionState.Suspended.class::isInstance)
                 .distinctUntilChanged()
-                .switchMap(down -> down ? Mono.delay(console.noticeDelay()).thenReturn(true) : Mono.just(false))
+                .switchMap(down -> down ? outage : Mono.just(CONNECTED))
                 .distinctUntilChanged()
-                .skipUntil(down -> down)
+                .skipWhile(CONNECTED::equals)
                 .publishOn(Schedulers.boundedElastic())
-                .subscribe(
-                        down -> console.printError(down ? "no peer can be reached; still trying" : "connected again")));
+                .subscribe(console::printError));
     }
 }

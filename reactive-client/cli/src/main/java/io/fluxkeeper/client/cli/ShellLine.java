@@ -11,7 +11,8 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         synopsisSubcommandLabel = "COMMAND",
         description = {"Commands available in this shell. Type 'exit' to quit.", ""},
-        commandListHeading = "%nCommands (see COMMAND --help):%n",
+        commandListHeading = "",
+        footer = {"", "Type 'help COMMAND' for the details of a command."},
         subcommands = {
             CreateCommand.class,
             GetCommand.class,

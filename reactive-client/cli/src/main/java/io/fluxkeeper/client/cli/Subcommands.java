@@ -26,16 +26,16 @@ final class Subcommands {
             }
             next += nameAndValue.length == 2 ? 1 : 1 + option.arity().min();
         }
-        return RootCommand.SUBCOMMANDS;
+        return CommandList.TYPES;
     }
 
     private static List<Class<?>> named(String name) {
-        for (Class<?> type : RootCommand.SUBCOMMANDS) {
+        for (Class<?> type : CommandList.TYPES) {
             Command command = Objects.requireNonNull(type.getAnnotation(Command.class));
             if (command.name().equals(name) && !command.helpCommand()) {
                 return List.of(type);
             }
         }
-        return RootCommand.SUBCOMMANDS;
+        return CommandList.TYPES;
     }
 }

@@ -255,4 +255,20 @@ class UsageIT {
                 .doesNotContain("--connect");
         assertThat(run.code()).isEqualTo(Cli.USAGE);
     }
+
+    @Test
+    void theHelpGroupsTheCommandsByTask() {
+        CliResult help = CliResult.of("--help");
+
+        assertThat(help.out())
+                .containsSubsequence("\nUndo:\n", "  revert ", "\nRun an ensemble:\n", "  server ")
+                .doesNotContain("addauth");
+        assertThat(help.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"diff /a --to never, --at", "diff --to=never /a, --at", "revert /a --at never, --to"})
+    void diffAndRevertAcceptEachOthersOption(String line, String own) {
+        assertThat(CliResult.of(line.split(" ")).err()).startsWith("fluxkeeper: " + own + ": ");
+    }
 }

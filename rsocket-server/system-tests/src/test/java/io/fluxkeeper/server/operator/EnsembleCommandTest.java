@@ -2,9 +2,12 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.EmbeddedEnsemble;
+import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,5 +89,58 @@ class EnsembleCommandTest {
         assertThat(refused.code()).isNotZero();
         assertThat(refused.err()).contains(words).doesNotContain("Exception");
         assertThat(commands.run("ensemble").lines()).hasSize(4);
+    }
+
+    @Test
+    void removingAnUnknownPeerSaysSo() {
+        Run run = commands.run("ensemble", "9=none");
+
+        assertThat(run.code()).isZero();
+        assertThat(run.err()).contains("peer 9 is not a member");
+        assertThat(run.out()).doesNotContain("can be stopped");
+    }
+
+    @Test
+    @Timeout(30)
+    void aChangeThatCannotCompleteEndsAtTheTimeout() {
+        List<Integer> ports = TestPorts.take(2);
+        try {
+            Run run = commands.run("ensemble", "--timeout", "2s", "4=127.0.0.1:" + ports.get(0) + ":" + ports.get(1));
+
+            assertThat(run.code()).isEqualTo(3);
+            assertThat(run.err()).contains("recorded, but not complete: peer 4 has no vote yet (not reached)");
+        } finally {
+            commands.run("ensemble", "4=none");
+            TestPorts.giveBack(ports);
+        }
+    }
+
+    @Test
+    void aPeerIsRemovedThroughItselfWithItsOwnToken() {
+        EmbeddedEnsemble shrinking = EmbeddedEnsemble.start(4).block(SOON);
+        try {
+            shrinking.ready().block(SOON);
+            CommandLines all = new CommandLines(shrinking.addresses());
+            all.awaitSettings();
+            PeerId leader = shrinking.leader().orElseThrow();
+            List<PeerId> order = shrinking.peers().stream()
+                    .sorted(Comparator.comparing(leader::equals))
+                    .skip(1)
+                    .toList();
+            int observer = order.get(0).value();
+            all.run("ensemble", observer + "=" + row(all.run("ensemble"), observer)[1] + ":observer");
+            for (PeerId peer : order) {
+                String token =
+                        shrinking.dataDirectory(peer).resolve("operator.token").toString();
+                Run run = new CommandLines(
+                                shrinking.addresses().get(peer.value() - 1).toString())
+                        .run("--token-file", token, "ensemble", peer + "=none");
+
+                assertThat(run.code()).as(run.err()).isZero();
+                assertThat(run.out()).contains("Peers that can be stopped: " + peer);
+            }
+        } finally {
+            shrinking.close().block(SOON);
+        }
     }
 }

@@ -1,0 +1,68 @@
+package io.fluxkeeper.client.cli;
+
+import io.fluxkeeper.client.EnsembleMembers;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.ServerReply.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A change of the members, as the user has asked for it.
+ *
+ * @param before the members before the change
+ * @param changes the new address of each named peer, or {@link EnsembleMembers#NONE}
+ * @param all whether the peers that are not named are removed
+ */
+record MembershipChange(ServerReply.Members before, Map<Integer, String> changes, boolean all) {
+    private boolean removes(int id) {
+        return changes.containsKey(id) ? EnsembleMembers.NONE.equals(changes.get(id)) : all;
+    }
+
+    List<Integer> removed() {
+        return before.members().stream()
+                .map(member -> member.peer().value())
+                .filter(this::removes)
+                .toList();
+    }
+
+    /** The peers that were to be removed, but were no members. */
+    List<Integer> unknown() {
+        return changes.keySet().stream()
+                .filter(id -> removes(id) && !removed().contains(id))
+                .toList();
+    }
+
+    /** The client addresses of the members after the change. */
+    List<String> remainingAddresses() {
+        Map<Integer, String> addresses = new TreeMap<>(changes);
+        for (Member member : before.members()) {
+            if (member.address() != null) {
+                addresses.putIfAbsent(member.peer().value(), member.address());
+            }
+        }
+        addresses.keySet().removeIf(this::removes);
+        return addresses.values().stream()
+                .map(address -> MemberQueries.clientAddress(address.replaceFirst(":[a-z]+$", "")))
+                .distinct()
+                .toList();
+    }
+
+    boolean isRecordedIn(ServerReply.Members now) {
+        return now.zxid().isAfter(before.zxid())
+                && !Objects.equals(now.version(), before.version())
+                && !isOverriddenIn(now);
+    }
+
+    /** Whether a later change has taken back an addition or a removal of this one. */
+    boolean isOverriddenIn(ServerReply.Members now) {
+        List<Integer> wanted = now.members().stream()
+                .filter(member -> !member.wanted().equals(EnsembleMembers.NONE))
+                .map(member -> member.peer().value())
+                .toList();
+        return Stream.concat(changes.keySet().stream(), removed().stream())
+                .anyMatch(id -> removes(id) == wanted.contains(id));
+    }
+}
