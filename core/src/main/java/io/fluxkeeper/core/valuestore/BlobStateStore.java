@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.store.RowScan;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
@@ -34,6 +35,7 @@ final class BlobStateStore implements StateStore {
 
     private @Nullable BlobCompaction compaction;
     private long compactAtBytes;
+    private long reclaimCost;
     private boolean hasStagedChanges;
 
     BlobStateStore(StateStore rows, BlobStateStores stores) {
@@ -51,10 +53,16 @@ final class BlobStateStore implements StateStore {
         } else if (!running.step()) {
             compaction = null;
             running.close();
+            reclaimCost = running.rowBytes();
             compactAtBytes = values.retiredBytes()
-                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * running.rowBytes());
+                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * reclaimCost);
         }
         return compaction != null;
+    }
+
+    @Override
+    public long reclaimCost() {
+        return reclaimCost;
     }
 
     private boolean isCompactionDue(boolean force) throws IOException {
@@ -91,8 +99,13 @@ final class BlobStateStore implements StateStore {
     }
 
     @Override
-    public Pin pinOnDisk() throws IOException {
-        return rows.pinOnDisk();
+    public RowScan scan(RowScan.Visitor visitor) throws IOException {
+        return rows.scan(visitor);
+    }
+
+    @Override
+    public void verifyRoots() throws IOException {
+        rows.verifyRoots();
     }
 
     @Override
