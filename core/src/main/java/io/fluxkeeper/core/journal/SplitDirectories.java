@@ -49,11 +49,22 @@ public final class SplitDirectories implements FileSystemPort {
      */
     public static FileSystemPort of(DiskFiles data, @Nullable Path journal, Consumer<Runnable> background)
             throws IOException {
-        if (journal == null
-                || journal.toAbsolutePath()
-                        .normalize()
-                        .equals(Path.of(data.location()).toAbsolutePath().normalize())) {
-            return data;
+        check(data, journal);
+        return journal == null || isSame(data, journal)
+                ? data
+                : new SplitDirectories(data, new DiskFiles(journal), background);
+    }
+
+    private static boolean isSame(DiskFiles data, Path journal) {
+        return journal.toAbsolutePath()
+                .normalize()
+                .equals(Path.of(data.location()).toAbsolutePath().normalize());
+    }
+
+    /** Fails as {@link #of} would, but creates nothing. */
+    public static void check(DiskFiles data, @Nullable Path journal) throws IOException {
+        if (journal == null || isSame(data, journal)) {
+            return;
         }
         if (data.list().stream().anyMatch(SplitDirectories::isJournalFile)) {
             throw new DataDirectoryException("The data directory " + data.location()
@@ -67,7 +78,6 @@ public final class SplitDirectories implements FileSystemPort {
                     + " does not exist: mount its disk, or correct the setting. If the journal is lost,"
                     + " create an empty journal directory.");
         }
-        return new SplitDirectories(data, new DiskFiles(journal), background);
     }
 
     private static boolean isJournalFile(String name) {

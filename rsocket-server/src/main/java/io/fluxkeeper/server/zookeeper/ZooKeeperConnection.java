@@ -8,7 +8,6 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.audit.AuditTrail;
-import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
@@ -17,7 +16,7 @@ import io.fluxkeeper.server.front.OutputMeter;
 import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
-import io.fluxkeeper.server.front.RequestTimers;
+import io.fluxkeeper.server.front.RequestOutcomes;
 import io.fluxkeeper.server.load.LoadRecorder;
 import io.fluxkeeper.server.tls.PortTls;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
@@ -76,6 +75,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final TrafficStats earlierTraffic = new TrafficStats();
 
     private final LoadRecorder load;
+    private final RequestOutcomes<PendingZooKeeperRequest> outcomes;
     private final ZooKeeperRequestReader reader;
     private final ReplyEncoder writer;
     private final Outbox outbox;
@@ -161,6 +161,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 .audit()
                 .trail("zookeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
         this.audit = trail == null ? null : new ZooKeeperAudit(this, trail);
+        this.outcomes = new RequestOutcomes<>(
+                this,
+                services.timers(),
+                load,
+                services.front().requestObservers().slow(),
+                audit);
         this.deadline = channel.eventLoop()
                 .schedule(
                         () -> close("the client did not request a session in time"),
@@ -556,10 +562,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             answerFourLetterWord(pending.path(), overview);
             return;
         }
-        measure(pending, reply, traffic.answered(pending, applied));
-        if (audit != null) {
-            audit.answered(pending, reply);
-        }
+        long took = traffic.answered(pending, applied);
+        int wireBytes = Math.max(0, pending.baseCost() - RequestCost.base(0, ticket.identityBytes()));
+        outcomes.record(pending, OpRoutes.index(pending), wireBytes, null, reply, pending.startNanos(), took);
         if (provisional != null) {
             provisional.answered(pending, reply);
         }
@@ -586,22 +591,6 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
         closeIfDone();
         resumeReading();
-    }
-
-    private void measure(PendingZooKeeperRequest pending, ServerReply reply, long took) {
-        int route = OpRoutes.index(pending);
-        services.timers().record(route, RequestTimers.refusal(reply), took);
-        int wireBytes = Math.max(0, pending.baseCost() - RequestCost.base(0, ticket.identityBytes()));
-        load.answered(pending, wireBytes, reply, pending.startNanos() + took);
-        SlowRequests slow = services.front().requestObservers().slow();
-        if (slow.isSlow(took)) {
-            slow.log(
-                    new SlowRequests.Requester(
-                            protocol(), (InetSocketAddress) channel.remoteAddress(), identities.known()),
-                    new SlowRequests.Request(RequestTimers.name(route), pending.subject(), pending.isWrite(), null),
-                    pending.startNanos(),
-                    took);
-        }
     }
 
     /** Whether ZooKeeper closes the connection after this response. */
