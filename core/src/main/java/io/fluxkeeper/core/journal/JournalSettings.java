@@ -11,7 +11,7 @@ package io.fluxkeeper.core.journal;
  * @param pieceBytes the write buffer's size; larger batches are written in chunks
  */
 public record JournalSettings(long segmentBytes, int aheadBytes, int pieceBytes) {
-    public static final JournalSettings DEFAULT = new JournalSettings(16L << 20, 1 << 20, 1 << 20);
+    public static final JournalSettings DEFAULT = new JournalSettings(16L << 20, 4 << 20, 1 << 20);
 
     public JournalSettings {
         if (segmentBytes < 1024 || aheadBytes < 1024) {

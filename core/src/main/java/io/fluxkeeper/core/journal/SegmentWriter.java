@@ -8,8 +8,7 @@ final class SegmentWriter implements AutoCloseable {
     /** The maximum size of one write. Batches are copied through a direct buffer of this size. */
     private static final int COPY_BYTES = 256 << 10;
 
-    /** One page. After larger writes, Linux caches the file in larger units, and each small append and fsync processes a whole unit. */
-    private static final byte[] ZEROS = new byte[4 << 10];
+    private static final byte[] ZEROS = new byte[COPY_BYTES];
 
     private final JournalSettings settings;
     private final Preallocation preallocation;
@@ -108,7 +107,7 @@ final class SegmentWriter implements AutoCloseable {
 
     private void zeroTo(long end) throws IOException {
         while (zeroedTo < end) {
-            int length = (int) Math.min(ZEROS.length, end - zeroedTo);
+            int length = (int) Math.min(preallocation.writeBytes(COPY_BYTES), end - zeroedTo);
             buffer.clear().put(ZEROS, 0, length).flip();
             file.write(zeroedTo, buffer);
             zeroedTo += length;
