@@ -20,6 +20,11 @@ final class Retention {
     /** A znode is busy if its versions last less than this on average. */
     private static final long BUSY_MILLIS = 2_000;
 
+    /** A znode with this many versions is also busy at the pace of a heartbeat. */
+    private static final int HEARTBEAT_VERSIONS = 24;
+
+    private static final long HEARTBEAT_MILLIS = 10_000;
+
     private static final int QUIET_ACL_VERSIONS = 64;
 
     final Room room;
@@ -60,8 +65,9 @@ final class Retention {
 
     private static boolean isBusy(Znode znode, long nowMillis) {
         long versions = Integer.toUnsignedLong(znode.version());
+        long averageMax = versions < HEARTBEAT_VERSIONS ? BUSY_MILLIS : HEARTBEAT_MILLIS;
         return versions >= QUIET_VERSIONS
-                && (nowMillis - znode.mtime() < SECOND_MILLIS || nowMillis - znode.ctime() < versions * BUSY_MILLIS);
+                && (nowMillis - znode.mtime() < SECOND_MILLIS || nowMillis - znode.ctime() < versions * averageMax);
     }
 
     /**

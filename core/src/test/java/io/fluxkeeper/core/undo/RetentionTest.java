@@ -138,6 +138,19 @@ class RetentionTest {
     }
 
     @Test
+    void heartbeatsEveryFewSecondsLeaveTheAllowanceToQuietZnodes() {
+        peer.store.timeMillis = 100 * MINUTE + 1;
+        for (int beat = 0; beat < 3 * 12 + 10; beat++) {
+            fill("/alive", 100, 50_000);
+            peer.store.timeMillis += 5_000;
+        }
+        PointInTime good = fill("/config", 10, 1_000);
+        fill("/config", 10, 1_000);
+
+        assertThat(versions("/config", good)).hasSize(11);
+    }
+
+    @Test
     void manyBusySiblingsDoNotTakeAnotherTeamsOnlyOldValue() throws IOException {
         peer = withLimit(8 * MIB);
         PointInTime before = peer.put("/teams/t1x/config", "old");
