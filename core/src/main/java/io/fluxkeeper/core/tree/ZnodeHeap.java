@@ -83,11 +83,12 @@ final class ZnodeHeap {
      * @param indexed whether the znode is ephemeral, a container, or has a TTL
      */
     static long bytesWithoutData(String path, @Nullable List<Acl> acl, boolean indexed, boolean ephemeral) {
+        int pathBytes = indexed || ephemeral ? BinaryWriter.utf8Length(path) : 0;
         return RECORD_BYTES
                 + excess(path, acl)
-                + (indexed ? indexEntryBytes(path) : 0)
+                + (indexed ? indexEntryBytes(path, pathBytes) : 0)
                 + (ephemeral && LockNodeName.orTwin(path) != null ? LockIndex.NODE_BYTES + path.length() : 0)
-                + (ephemeral ? deletionBytes(BinaryWriter.utf8Length(path) + PackedAcl.encodedBytes(acl)) : 0);
+                + (ephemeral ? deletionBytes(pathBytes + PackedAcl.encodedBytes(acl)) : 0);
     }
 
     static long dataBytes(String path, Znode znode) {
@@ -103,7 +104,9 @@ final class ZnodeHeap {
         if (length < BlobRef.LENGTH_MIN) {
             return Pages.withSlack(length);
         }
-        return blobIfLarge ? BLOB_REF_BYTES : ArrayHeap.bytes(length) + indexEntryBytes(path);
+        return blobIfLarge
+                ? BLOB_REF_BYTES
+                : ArrayHeap.bytes(length) + indexEntryBytes(path, BinaryWriter.utf8Length(path));
     }
 
     /** The heap that the znode's row takes while the store holds its page in memory. */
@@ -111,8 +114,8 @@ final class ZnodeHeap {
         return (long) ROW_BYTES + path.length() + znode.heldBytes() + PackedAcl.encodedBytes(znode.acl());
     }
 
-    private static long indexEntryBytes(String path) {
-        return INDEX_ENTRY_BYTES + (BinaryWriter.utf8Length(path) == path.length() ? 1L : 2L) * path.length();
+    private static long indexEntryBytes(String path, int pathBytes) {
+        return INDEX_ENTRY_BYTES + (pathBytes == path.length() ? 1L : 2L) * path.length();
     }
 
     /**

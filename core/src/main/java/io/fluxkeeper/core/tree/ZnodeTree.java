@@ -374,11 +374,13 @@ public final class ZnodeTree {
         // The parent can be null: a transaction that deletes both child and parent may remove the parent first.
         ZnodeEntry parent = znode.isEphemeral() ? znodes.parentOf(entry) : null;
         if (parent != null) {
-            long excessBefore = parent.excess();
+            long excessBefore = quotas.isEmpty() ? 0 : parent.excess();
             parent.ephemeralChildren += sign;
             znodes.changed(parent);
             ownBytes += sign * ZnodeHeap.perEphemeralChild(parent.znode);
-            quotas.count(parent, 0, 0, parent.excess() - excessBefore);
+            if (!quotas.isEmpty()) {
+                quotas.count(parent, 0, 0, parent.excess() - excessBefore);
+            }
         }
     }
 

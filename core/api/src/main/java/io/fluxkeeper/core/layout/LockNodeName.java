@@ -103,16 +103,25 @@ public record LockNodeName(String name, LockKind kind, int number, boolean needs
     }
 
     private static @Nullable LockNodeName numberedAt(String name, int at) {
-        boolean read = endsAt(name, at, CuratorNames.READ);
-        boolean curator = read || endsAt(name, at, CuratorNames.WRITE) || endsAt(name, at, CuratorNames.LATCH);
-        boolean permit = endsAt(name, at, PERMIT);
-        if (!curator && !permit && !endsAt(name, at, ANY_LOCK)) {
-            return null;
+        if (endsAt(name, at, ANY_LOCK)) {
+            return parse(name, at, endsAt(name, at, SHARED) ? LockKind.SHARED : LockKind.EXCLUSIVE, false);
         }
-        LockKind kind =
-                permit ? LockKind.PERMIT : read || endsAt(name, at, SHARED) ? LockKind.SHARED : LockKind.EXCLUSIVE;
+        if (endsAt(name, at, PERMIT)) {
+            return parse(name, at, LockKind.PERMIT, false);
+        }
+        boolean read = endsAt(name, at, CuratorNames.READ);
+        return read || endsAt(name, at, CuratorNames.WRITE) || endsAt(name, at, CuratorNames.LATCH)
+                ? parse(name, at, read ? LockKind.SHARED : LockKind.EXCLUSIVE, true)
+                : null;
+    }
+
+    private static @Nullable LockNodeName parse(String name, int at, LockKind kind, boolean curator) {
+        int digit = at;
+        while (digit < name.length() - 1 && name.charAt(digit) == '0') {
+            digit++; // most of a number is padding, and parsing a digit costs far more than skipping it
+        }
         try {
-            return new LockNodeName(name, kind, Integer.parseInt(name, at, name.length(), 10), curator);
+            return new LockNodeName(name, kind, Integer.parseInt(name, digit, name.length(), 10), curator);
         } catch (NumberFormatException outOfRange) {
             return null;
         }

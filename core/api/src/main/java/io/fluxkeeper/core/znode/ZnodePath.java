@@ -92,7 +92,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         int segmentStart = 1;
         for (int i = 1; i < path.length(); i++) {
             char c = path.charAt(i);
-            if (c > '/' && c <= '~') {
+            if (c >= ' ' && c <= '~' && c != '/') {
                 continue; // most characters need only this one test
             }
             if (c == '/') {
