@@ -15,6 +15,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -27,8 +28,11 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The error codes and messages that a client gets when a peer cannot serve its request. */
 class ReplicaTest {
@@ -113,6 +117,25 @@ class ReplicaTest {
         assertThat(effects)
                 .contains(new ReplicaEffect.EndSubscription(
                         1, Refused.of(Zxid.ZERO, ErrorCode.NOT_SERVING, "this peer is not serving; try another peer")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyASessionFromZooKeeperWaitsAtAStartingPeer(boolean fromZooKeeper) {
+        long id = 0x100_0000_0001L;
+        byte[] password = new byte[16];
+        new Random(fromZooKeeper ? id ^ 0xB3415C00L : id).nextBytes(password); // ZooKeeperServer.generatePasswd
+        input(new ReplicaInput.FifoRequested(
+                HERE,
+                HANDLE,
+                new FifoRequest.Connect(Zxid.ZERO, 10_000, new SessionId(id), password),
+                List.of(Identity.ANYONE)));
+
+        for (int left = fromZooKeeper ? WAIT_TICKS : 1; left > 0; left--) {
+            assertThat(effects).noneMatch(ReplicaEffect.CloseConnection.class::isInstance);
+            input(tick());
+        }
+        assertThat(effects).anyMatch(ReplicaEffect.CloseConnection.class::isInstance);
     }
 
     @Test

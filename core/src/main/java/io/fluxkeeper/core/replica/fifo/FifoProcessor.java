@@ -16,6 +16,7 @@ import io.fluxkeeper.core.replica.fifo.FifoQueue.QueuedRequest;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
 import io.fluxkeeper.core.replica.write.RequestedWrite;
 import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.session.ZooKeeperSessions;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
@@ -474,7 +475,7 @@ public final class FifoProcessor
     public void tick() {
         if (!context.mayRead()) {
             queues.values().stream()
-                    .filter(queue -> !isOpenReadOnly(queue))
+                    .filter(queue -> !isOpenReadOnly(queue) && !awaitsTakeOver(queue))
                     .toList()
                     .forEach(queue -> end(queue, "this peer is not part of a quorum"));
         }
@@ -491,7 +492,23 @@ public final class FifoProcessor
     /** Closes all connections, because their watches and reads referred to the old state. The clients reconnect. */
     @Override
     public void stateReplaced() {
-        List.copyOf(queues.values()).forEach(queue -> end(queue, "this peer has installed a snapshot"));
+        queues.values().stream()
+                .filter(queue -> !awaitsTakeOver(queue))
+                .toList()
+                .forEach(queue -> end(queue, "this peer has installed a snapshot"));
+    }
+
+    /**
+     * Whether the client asks a starting peer for a session that ZooKeeper opened. Its request waits for a leader as long as any write: in a
+     * take-over no other peer serves yet, and a client that is turned away sleeps for up to two seconds.
+     */
+    private boolean awaitsTakeOver(FifoQueue queue) {
+        QueuedRequest head = queue.head();
+        if (context.everServed || head == null || !(head.input.request() instanceof FifoRequest.Connect connect)) {
+            return false;
+        }
+        SessionId session = connect.session();
+        return session != null && ZooKeeperSessions.keyFor(session, connect.password()) != null;
     }
 
     @Override
