@@ -99,7 +99,7 @@ final class Options {
                 "Compare this build with other services, in alternating rounds. WHAT is a comma-separated list."
                         + " Each item is zookeeper, etcd (from the"
                         + " PATH), tls (this build with TLS for clients and peers),"
-                        + " or the directory of another Fluxkeeper build."
+                        + " jvm:OPTIONS (this build with other JVM options), or the directory of another Fluxkeeper build."
                         + " Starts an ensemble for each service."
             })
     @Nullable String against;
