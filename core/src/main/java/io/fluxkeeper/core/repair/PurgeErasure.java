@@ -82,6 +82,11 @@ public final class PurgeErasure {
         };
     }
 
+    /** Whether only blob files are left, which takes further rounds of compaction. */
+    public boolean awaitsCompaction() {
+        return stage == Stage.BLOBS;
+    }
+
     /** The journal keeps what follows the previous checkpoint, and an idle peer would never write another. */
     private static Status checkpoint(SelfRepairingStore store) throws IOException {
         StateMeta same = store.stagedMeta();
@@ -113,12 +118,13 @@ public final class PurgeErasure {
         return Status.NEEDS_COMPACTION;
     }
 
-    /** If a reader or a full disk has made compaction skip a file, its regular rounds try again. */
-    private static Status finish(Request request, PurgedFiles files) throws IOException {
+    /** If a reader or a full disk has made compaction skip a file, a later round tries again. */
+    private Status finish(Request request, PurgedFiles files) throws IOException {
         if (files.hasMarkedFiles()) {
             return Status.WAITING;
         }
         files.recordErased(request.purge());
+        stage = Stage.START;
         return Status.ERASED;
     }
 }

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a reader take any time over a checkpoint. MVStore reuses no space while a version is pinned, so the state file would grow with every commit. Once the commits amount to half of the state, the unread rows are therefore copied to a temporary file, and the version is released once all are copied. Used only by the store thread.
+ * Lets a reader take any time over a checkpoint. MVStore reuses no space while a version is pinned, so the state file would grow with every commit. Once the commits amount to a quarter of the state, the unread rows are therefore copied to a temporary file, and the version is released once all are copied. Used only by the store thread.
  */
 final class SpoolingPin implements StateStore.Pin {
 
@@ -97,12 +97,12 @@ final class SpoolingPin implements StateStore.Pin {
         return uncopied;
     }
 
-    /** Counts a commit. If the store has had too little idle time for the copy, the commit copies as much as it writes. */
+    /** Counts a commit. If the store has had too little idle time for the copy, the commit copies twice as much as it writes. */
     void beforeCommit(long bytes, long stateBytes) {
         committedBytes += bytes;
-        copyDue |= committedBytes > Math.max(TOLERATED_BYTES, stateBytes / 2);
-        if (committedBytes > stateBytes / 2 + stateBytes / 4) {
-            copy(bytes);
+        copyDue |= committedBytes > Math.max(TOLERATED_BYTES, stateBytes / 4);
+        if (committedBytes > stateBytes / 2) {
+            copy(2 * bytes);
         }
     }
 

@@ -39,6 +39,11 @@ final class ReclaimSchedule {
         urgent = true;
     }
 
+    /** Keeps rounds coming at the shortest interval. Call as long as somebody waits for a file that the last round had to skip. */
+    void retrySoon() {
+        request(Duration.ofSeconds(INTERVAL_SECONDS_MIN));
+    }
+
     void logged(long bytes) {
         loggedBytes += bytes;
         urgent |= loggedBytes > PACED_LOG_BYTES_MAX;

@@ -392,7 +392,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     private long parkNanos() throws IOException {
         commitIfDue();
-        long rest = Math.min(compact(), runIdleStep());
+        long rest = compact();
         return uncommitted ? Math.min(rest, Math.max(1, commitAtNanos - System.nanoTime())) : rest;
     }
 
@@ -406,9 +406,13 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         return hasIdleWork ? pace.waitNanos() : WorkerThread.UNTIL_WOKEN;
     }
 
-    /** Runs one step of repair or compaction if it is due, and returns the time until the next. */
+    /** Runs one step of copying, repair or compaction if it is due, and returns the time until the next. */
     private long compact() throws IOException {
-        return store.repairStep() ? 0 : reclaiming.advance(store);
+        if (diskLow.getAsBoolean() || erasure.awaitsCompaction()) {
+            reclaiming.retrySoon();
+        }
+        long untilIdleStep = runIdleStep(); // first, because the state file grows until a reader's copy is done
+        return store.repairStep() ? 0 : Math.min(untilIdleStep, reclaiming.advance(store));
     }
 
     @Override

@@ -28,6 +28,16 @@ class ReclaimScheduleTest {
     }
 
     @Test
+    void aLargeStateIsSearchedEveryMinuteWhileSomebodyWaits() throws IOException {
+        store.roundSteps = 3;
+        store.roundBytes = 1L << 30;
+        for (; millis < Duration.ofMinutes(10).toMillis(); millis += schedule.advance(store) / 1_000_000) {
+            schedule.retrySoon();
+        }
+        assertThat(store.rounds).isBetween(9, 10);
+    }
+
+    @Test
     void aRoundStopsRestingUnderHeavyWrites() throws IOException {
         startARoundThatRests();
         schedule.logged(100 << 20);
