@@ -72,8 +72,9 @@ class DamagedStateFileTest {
         byte[] sound = Files.readAllBytes(directory.resolve(write(committed)));
         SplittableRandom random = new SplittableRandom(7);
         int refused = 0;
-        for (int i = 0; i < FILES; i++) {
-            int position = random.nextInt(sound.length);
+        for (int i = 0; i <= FILES; i++) {
+            // Most cuts leave an older version, so the last one always goes through the first chunk.
+            int position = i < FILES ? random.nextInt(sound.length) : 2 * BLOCK + 1;
             String name = "state-damaged.mv"; // reuses one file, to check that a failed load does not leave it locked
             Files.write(directory.resolve(name), damage.strike(sound.clone(), position, random));
             try (StateStore store = stores().open(name)) {
