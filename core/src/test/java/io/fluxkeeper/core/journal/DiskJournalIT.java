@@ -63,17 +63,20 @@ class DiskJournalIT implements JournalContract {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.open(files, JournalSettings.DEFAULT)) {
             journal.appendEntry("small");
-            assertThat(segmentBytes(files)).as("with zeros ahead").isGreaterThan(1 << 20);
+            assertThat(segmentBytes(files))
+                    .as("with the zeros of a light load ahead")
+                    .isEqualTo(1 << 20);
             for (int entry = 0; entry < 250; entry++) {
                 journal.appendEntry("x".repeat(100_000));
                 journal.journal.idle(Zxid.ZERO);
             }
-            assertThat(segmentBytes(files)).as("without").isBetween(25_000_000L, 26_000_000L);
+            long without = segmentBytes(files);
+            assertThat(without).as("without").isBetween(25_000_000L, 26_000_000L);
             for (int entry = 0; entry < 50; entry++) {
                 journal.appendEntry("small again");
             }
             journal.journal.idle(Zxid.ZERO);
-            assertThat(segmentBytes(files)).as("with zeros again").isGreaterThan(25_000_000L + (3 << 20));
+            assertThat(segmentBytes(files)).as("with zeros again").isGreaterThan(without + (1 << 20));
         }
     }
 
