@@ -11,8 +11,7 @@ public final class Mutants {
     private static final String LOG = "consensus/zab/ZabLog";
     private static final String PINGS = "consensus/lead/QuorumPings";
 
-    private static final String END_ALL_AT_SNAPSHOT =
-            "List.copyOf(queues.values()).forEach(queue -> end(queue, \"this peer has installed a snapshot\"));";
+    private static final String ENDED_AT_SNAPSHOT = ".filter(queue -> !awaitsTakeOver(queue))";
 
     private static final List<Mutant> ELECTIONS = List.of(
             Mutant.of(
@@ -393,14 +392,7 @@ public final class Mutants {
                             LINE,
                             "return new WriteStamp(session(), pending.cxid, acked);",
                             "return new WriteStamp(session(), pending.cxid, pending.cxid - 1);")
-                    .and(
-                            LINE_DESK,
-                            END_ALL_AT_SNAPSHOT,
-                            "        for (FifoQueue queue : List.copyOf(queues.values())) {\n"
-                                    + "            if (registrations.has(queue.connection)) {\n"
-                                    + "                end(queue, \"its watches are of another state\");\n"
-                                    + "            }\n"
-                                    + "        }\n")
+                    .and(LINE_DESK, ENDED_AT_SNAPSHOT, ".filter(queue -> registrations.has(queue.connection))")
                     .and(
                             REGISTRATIONS,
                             "    public int size() {\n",
@@ -412,8 +404,8 @@ public final class Mutants {
                     "a connection with watches outlives a state transfer",
                     "event before reply, one-shot watches",
                     LINE_DESK,
-                    END_ALL_AT_SNAPSHOT,
-                    ""),
+                    ENDED_AT_SNAPSHOT,
+                    ".filter(queue -> false)"),
             Mutant.of(
                     "an event comes after the reply that shows its change",
                     "event before reply, one-shot watches",
