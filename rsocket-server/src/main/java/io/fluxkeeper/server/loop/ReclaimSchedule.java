@@ -41,6 +41,7 @@ final class ReclaimSchedule {
 
     /** Keeps rounds coming at the shortest interval. Call as long as somebody waits for a file that the last round had to skip. */
     void retrySoon() {
+        requested = true; // a regular round that is due sooner keeps its time
         request(Duration.ofSeconds(INTERVAL_SECONDS_MIN));
     }
 

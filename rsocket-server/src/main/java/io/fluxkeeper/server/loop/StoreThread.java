@@ -287,7 +287,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 }
                 perform(work);
                 commitIfDue();
-                compact(); // compaction must progress even if the queue never empties
+                runBackgroundStep(); // it must progress even if the queue never empties
             }
             releaseBackPressure();
             if (killed) {
@@ -392,7 +392,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     private long parkNanos() throws IOException {
         commitIfDue();
-        long rest = compact();
+        long rest = runBackgroundStep();
         return uncommitted ? Math.min(rest, Math.max(1, commitAtNanos - System.nanoTime())) : rest;
     }
 
@@ -407,7 +407,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     /** Runs one step of copying, repair or compaction if it is due, and returns the time until the next. */
-    private long compact() throws IOException {
+    private long runBackgroundStep() throws IOException {
         if (diskLow.getAsBoolean() || erasure.awaitsCompaction()) {
             reclaiming.retrySoon();
         }

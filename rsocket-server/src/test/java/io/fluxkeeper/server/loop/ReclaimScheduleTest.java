@@ -38,6 +38,14 @@ class ReclaimScheduleTest {
     }
 
     @Test
+    void waitingDoesNotPostponeARoundThatIsDue() throws IOException {
+        store.roundSteps = 3;
+        schedule.retrySoon();
+        runUntilItRests();
+        assertThat(store.rounds).isEqualTo(1);
+    }
+
+    @Test
     void aRoundStopsRestingUnderHeavyWrites() throws IOException {
         startARoundThatRests();
         schedule.logged(100 << 20);
