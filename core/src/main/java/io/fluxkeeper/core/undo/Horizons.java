@@ -2,12 +2,12 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,18 +22,31 @@ final class Horizons extends SmallRow {
     /** Beyond this many, the two most similar labels are merged, which may shorten the past of paths between them. */
     static final int LABELS_MAX = 256;
 
-    /** @param purged whether an operator wants the older records erased */
-    private record Horizon(Moment moment, boolean purged) {
-        Horizon merge(Horizon other) {
-            return new Horizon(Moment.later(moment, other.moment), purged || other.purged);
+    private static final class Horizon {
+        final String label;
+        Moment moment;
+
+        /** Whether an operator wants the older records erased. */
+        boolean purged;
+
+        /** The length of the prefix shared with the previous label. It is kept, because one transaction of version 7 can merge hundreds of times. */
+        int shared;
+
+        Horizon(String label, Moment moment, boolean purged) {
+            this.label = label;
+            this.moment = moment;
+            this.purged = purged;
+        }
+
+        void include(Horizon other) {
+            moment = Moment.later(moment, other.moment);
+            purged |= other.purged;
         }
     }
 
-    private final TreeMap<String, Horizon> byLabel = new TreeMap<>();
+    private static final Comparator<Horizon> LABEL_ORDER = (first, second) -> first.label.compareTo(second.label);
 
-    /** The common prefixes of neighbouring labels, longest first. One transaction of version 7 can merge hundreds of times. */
-    private final TreeSet<String> shared =
-            new TreeSet<>(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
+    private final List<Horizon> byLabel = new ArrayList<>();
 
     private Moment all;
 
@@ -58,16 +71,15 @@ final class Horizons extends SmallRow {
         steadyFrom = Moment.read(in);
         expiredMillis = in.readLong();
         while (in.remaining() > 0) {
-            byLabel.put(in.readString(), new Horizon(Moment.read(in), in.readBoolean()));
+            add(new Horizon(in.readString(), Moment.read(in), in.readBoolean()));
         }
-        byLabel.keySet().forEach(this::addShared);
     }
 
     @Override
     void writeTo(BinaryWriter out) {
         steadyFrom.writeTo(all.writeTo(out)).writeLong(expiredMillis);
-        byLabel.forEach((label, horizon) ->
-                horizon.moment.writeTo(out.writeString(label)).writeBoolean(horizon.purged));
+        byLabel.forEach(horizon ->
+                horizon.moment.writeTo(out.writeString(horizon.label)).writeBoolean(horizon.purged));
     }
 
     /** The horizon of all paths. */
@@ -95,36 +107,56 @@ final class Horizons extends SmallRow {
 
     void raiseAll(Moment moment) {
         all = Moment.later(all, moment);
-        if (byLabel.values().removeIf(horizon -> horizon.moment.zxid() <= all.zxid())) {
-            shared.clear();
-            byLabel.keySet().forEach(this::addShared);
+        if (byLabel.removeIf(horizon -> horizon.moment.zxid() <= all.zxid())) {
+            measureShared(0, byLabel.size());
         }
         changed();
     }
 
     void raise(String label, Moment moment, boolean purged) {
-        byLabel.merge(label, new Horizon(moment, purged), Horizon::merge);
-        addShared(label);
+        add(new Horizon(label, moment, purged));
         if (byLabel.size() > LABELS_MAX) {
             mergeMostSimilar();
         }
         changed();
     }
 
-    private void addShared(String label) {
-        for (String neighbour : Arrays.asList(byLabel.lowerKey(label), byLabel.higherKey(label))) {
-            if (neighbour != null) {
-                shared.add(label.substring(0, Labels.commonLength(label, neighbour)));
-            }
+    private void add(Horizon horizon) {
+        int found = Collections.binarySearch(byLabel, horizon, LABEL_ORDER);
+        if (found >= 0) {
+            byLabel.get(found).include(horizon);
+        } else {
+            insert(-found - 1, horizon);
         }
     }
 
+    private void insert(int index, Horizon horizon) {
+        byLabel.add(index, horizon);
+        measureShared(index, Math.min(index + 2, byLabel.size()));
+    }
+
+    private void measureShared(int from, int to) {
+        for (int i = from; i < to; i++) {
+            byLabel.get(i).shared = i == 0 ? 0 : Labels.commonLength(byLabel.get(i - 1).label, byLabel.get(i).label);
+        }
+    }
+
+    /** Replaces the first run of labels with the longest common prefix by that prefix. */
     private void mergeMostSimilar() {
-        String prefix = Objects.requireNonNull(shared.pollFirst());
-        Map<String, Horizon> similar = byLabel.subMap(prefix, prefix + Character.MAX_VALUE);
-        Horizon merged = similar.values().stream().reduce(Horizon::merge).orElseThrow();
-        similar.clear();
-        byLabel.put(prefix, merged);
+        int index = 0;
+        int length = 0;
+        for (int i = 1; i < byLabel.size(); i++) {
+            if (byLabel.get(i).shared > length) {
+                length = byLabel.get(i).shared;
+                index = i - 1;
+            }
+        }
+        Horizon first = byLabel.remove(index);
+        Horizon merged = new Horizon(first.label.substring(0, length), first.moment, first.purged);
+        while (index < byLabel.size() && byLabel.get(index).shared == length) {
+            merged.include(byLabel.remove(index));
+        }
+        insert(index, merged);
     }
 
     /** The horizon of some paths, and the directory that it belongs to; null for the horizon of all paths. */
@@ -133,29 +165,28 @@ final class Horizons extends SmallRow {
     /** Returns the latest horizon of the paths whose labels pass the test. */
     Limit of(Predicate<String> labels) {
         Limit latest = new Limit(all, null);
-        for (Map.Entry<String, Horizon> entry : byLabel.entrySet()) {
-            Moment moment = entry.getValue().moment;
-            if (moment.zxid() > latest.moment.zxid() && labels.test(entry.getKey())) {
-                latest = new Limit(moment, Labels.directoryOf(entry.getKey()));
+        for (Horizon horizon : byLabel) {
+            if (horizon.moment.zxid() > latest.moment.zxid() && labels.test(horizon.label)) {
+                latest = new Limit(horizon.moment, Labels.directoryOf(horizon.label));
             }
         }
         return latest;
     }
 
     void forEach(BiConsumer<String, Moment> visitor) {
-        byLabel.forEach((label, horizon) -> visitor.accept(label, horizon.moment));
+        byLabel.forEach(horizon -> visitor.accept(horizon.label, horizon.moment));
     }
 
     int labelCharacters() {
-        return byLabel.keySet().stream().mapToInt(String::length).sum();
+        return byLabel.stream().mapToInt(horizon -> horizon.label.length()).sum();
     }
 
     /** The zxid of each purge, by label. */
     Map<String, Long> purges() {
         Map<String, Long> purges = new TreeMap<>();
-        byLabel.forEach((label, horizon) -> {
+        byLabel.forEach(horizon -> {
             if (horizon.purged) {
-                purges.put(label, horizon.moment.zxid());
+                purges.put(horizon.label, horizon.moment.zxid());
             }
         });
         return purges;

@@ -43,6 +43,7 @@ final class SealedBlocks {
 
     /** Moves the blocks to another index. */
     void orderBy(BlockOrder next) {
+        byKey.values().forEach(order::remove);
         byKey.values().forEach(next::add);
         order = next;
     }

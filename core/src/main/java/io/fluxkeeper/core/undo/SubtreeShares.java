@@ -3,6 +3,7 @@ package io.fluxkeeper.core.undo;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -11,14 +12,15 @@ final class SubtreeShares implements BlockOrder {
     /** A block below this depth counts towards its ancestor at this depth. */
     private static final int DEPTH_MAX = 8;
 
-    private Directory root = new Directory("");
+    private final Directory root = new Directory(null, "");
     private int directories;
 
-    private static final class Directory {
+    static final class Directory {
         static final Comparator<Directory> HEAVIEST_FIRST = (first, second) -> first.weight == second.weight
                 ? first.name.compareTo(second.name)
                 : Long.compare(second.weight, first.weight);
 
+        final @Nullable Directory parent;
         final String name;
         final Map<String, Directory> children = new HashMap<>();
         final TreeSet<Directory> byWeight = new TreeSet<>(HEAVIEST_FIRST);
@@ -29,7 +31,8 @@ final class SubtreeShares implements BlockOrder {
         long ownWeight;
         long weight;
 
-        Directory(String name) {
+        Directory(@Nullable Directory parent, String name) {
+            this.parent = parent;
             this.name = name;
         }
     }
@@ -40,41 +43,53 @@ final class SubtreeShares implements BlockOrder {
         return full && blocks.count() > 0 ? victim() : null;
     }
 
-    void clear() {
-        root = new Directory("");
-        directories = 0;
-    }
-
     @Override
     public void add(UndoBlock block) {
-        count(block, block.weight).own.add(block);
+        Directory directory = directoryOf(block.label);
+        block.directory = directory;
+        directory.own.add(block);
+        count(directory, block.weight);
     }
 
     @Override
     public void remove(UndoBlock block) {
-        count(block, -block.weight).own.remove(block);
+        Directory directory = Objects.requireNonNull(block.directory);
+        block.directory = null;
+        directory.own.remove(block);
+        count(directory, -block.weight);
     }
 
-    /** Adds a weight to the block's directory and its ancestors, and returns that directory. */
-    private Directory count(UndoBlock block, long weight) {
+    private Directory directoryOf(String label) {
+        String path = Labels.directoryOf(label);
         Directory at = root;
-        at.weight += weight;
-        String[] names = Labels.directoryOf(block.label).split("/");
-        for (int depth = 1; depth < names.length && depth <= DEPTH_MAX; depth++) {
-            Directory child = at.children.computeIfAbsent(names[depth], Directory::new);
-            at.byWeight.remove(child);
-            directories += child.weight == 0 ? 1 : 0;
-            child.weight += weight;
-            if (child.weight == 0) {
-                at.children.remove(names[depth]);
+        for (int from = 1, depth = 1; from < path.length() && depth <= DEPTH_MAX; depth++) {
+            int slash = path.indexOf('/', from);
+            int to = slash < 0 ? path.length() : slash;
+            Directory parent = at;
+            at = parent.children.computeIfAbsent(path.substring(from, to), name -> new Directory(parent, name));
+            from = to + 1;
+        }
+        return at;
+    }
+
+    /** Adds a weight to a directory and its ancestors, and removes those that become empty. */
+    private void count(Directory directory, long weight) {
+        directory.ownWeight += weight;
+        for (Directory at = directory; at.parent != null; at = at.parent) {
+            Directory parent = at.parent;
+            if (at.weight == 0) {
+                directories++;
+            } else {
+                parent.byWeight.remove(at);
+            }
+            at.weight += weight;
+            if (at.weight == 0) {
+                parent.children.remove(at.name);
                 directories--;
             } else {
-                at.byWeight.add(child);
+                parent.byWeight.add(at);
             }
-            at = child;
         }
-        at.ownWeight += weight;
-        return at;
     }
 
     /** Follows the heaviest child at each level, and returns the oldest block there. Requires at least one block. */

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class UndoBlock {
     static final String KEY_PREFIX = "u";
 
+    private static final int KEY_LENGTH = keyOf(0, 0).length();
+
+    private final String key;
     private final long sealedBy;
     private final int number;
     final Tier tier;
@@ -26,15 +29,19 @@ public final class UndoBlock {
     /** The row; null once a checkpoint has it. */
     byte @Nullable [] bytes;
 
+    /** The directory that counts this block under semantics version 7. */
+    SubtreeShares.@Nullable Directory directory;
+
     /**
      * Describes a row.
      *
      * @throws MalformedBytesException if the row is neither a placeholder nor a block with at least one record
      */
     UndoBlock(String key, byte[] row, UndoLog.Hash hashes) {
-        if (key.length() != keyOf(0, 0).length()) {
+        if (key.length() != KEY_LENGTH) {
             throw new MalformedBytesException("the key of an undo block has the wrong length");
         }
+        this.key = key;
         sealedBy = HexFormat.fromHexDigitsToLong(key, 1, 17);
         number = HexFormat.fromHexDigits(key, 17, key.length());
         if (BlockPlaceholder.matches(row)) {
@@ -103,7 +110,7 @@ public final class UndoBlock {
 
     /** The key of the row in the store. */
     public String key() {
-        return keyOf(sealedBy, number);
+        return key;
     }
 
     /** Returns the row; null if only the store has it. */

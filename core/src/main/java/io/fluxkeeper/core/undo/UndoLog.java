@@ -100,7 +100,7 @@ public final class UndoLog implements TreePlan.Replacements {
     private void useTiers() {
         if (!tiered) {
             tiered = true;
-            subtrees.clear();
+
             blocks.orderBy(retention.shares);
             smallRows.addAll(retention.rows());
         }
