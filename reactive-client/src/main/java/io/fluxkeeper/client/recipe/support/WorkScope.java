@@ -109,30 +109,28 @@ public final class WorkScope {
             whenStopped(lease.client()
                     .beforeClose(Mono.fromRunnable(closing::tryEmitEmpty).then(stopped())));
             return new Until<>(
-                    track(FatalErrors.intercept(work, context, closing::tryEmitError)),
+                    track(FatalErrors.intercept(work, context, closing::tryEmitError), context),
                     closing.asMono(),
                     Until.Then.STAY_OPEN);
         });
     }
 
     /**
-     * Subscribes to the work in this scope. If this recipe runs inside another recipe, also keeps the outer recipe from
+     * Returns the work in this scope, to be subscribed to at once. If this recipe runs inside another recipe, also keeps the outer recipe from
      * releasing its lock, partition or claim until this scope has stopped.
      */
-    private <T> Flux<T> track(Flux<T> work) {
-        return Flux.deferContextual(context -> {
-            Disposable outer = holdIn(context);
-            if (outer == null) {
-                return Flux.never();
-            }
-            whenStopped(outer);
-            Disposable subscribed = hold();
-            return subscribed == null
-                    ? Flux.never()
-                    : work.contextWrite(inner -> inner.put(WorkScope.class, this))
-                            .doOnTerminate(subscribed::dispose)
-                            .doFinally(end -> subscribed.dispose());
-        });
+    private <T> Flux<T> track(Flux<T> work, ContextView context) {
+        Disposable outer = holdIn(context);
+        if (outer == null) {
+            return Flux.never();
+        }
+        whenStopped(outer);
+        Disposable subscribed = hold();
+        return subscribed == null
+                ? Flux.never()
+                : work.contextWrite(inner -> inner.put(WorkScope.class, this))
+                        .doOnTerminate(subscribed::dispose)
+                        .doFinally(end -> subscribed.dispose());
     }
 
     private void whenStopped(Disposable resource) {
@@ -147,7 +145,7 @@ public final class WorkScope {
                     ? Flux.never()
                     : Flux.usingWhen(
                             Mono.just(new WorkScope(description, lease)),
-                            part -> part.track(work),
+                            part -> Flux.deferContextual(context -> part.track(work, context)),
                             part -> part.stopped()
                                     .then(Mono.firstWithSignal(cleanup, cleanupDeadline()))
                                     .doFinally(end -> hold.dispose()));
