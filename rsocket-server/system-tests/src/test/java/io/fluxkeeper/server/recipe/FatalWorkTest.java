@@ -61,9 +61,9 @@ class FatalWorkTest {
                 LATER.publishOn(pool).flatMap(FatalWorkTest::crash),
                 Flux.range(0, 2).publishOn(pool).switchMap(FatalWorkTest::crash),
                 Flux.range(0, 2).parallel(2).runOn(pool).reduce((a, b) -> a).flatMap(FatalWorkTest::crash),
-                Flux.just(1)
-                        .concatWith(Mono.never())
-                        .bufferTimeout(2, Duration.ofMillis(1))
+                // The buffer's timer can fire before it has the first value, so more must follow.
+                Flux.interval(Duration.ofMillis(10))
+                        .bufferTimeout(Integer.MAX_VALUE, Duration.ofMillis(1))
                         .next()
                         .flatMap(FatalWorkTest::crash),
                 Mono.never().timeout(Duration.ofMillis(1)).onErrorResume(FatalWorkTest::crash),
