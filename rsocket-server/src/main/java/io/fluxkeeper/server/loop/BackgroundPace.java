@@ -23,6 +23,7 @@ final class BackgroundPace {
     private final LongSupplier nanoTime;
     private final LongSupplier timeOfDayMillis;
     private long restUntilNanos;
+    private boolean reserved;
 
     /** @param rank this peer's position among the members, from 0 */
     BackgroundPace(int rank, LongSupplier nanoTime, LongSupplier timeOfDayMillis) {
@@ -38,6 +39,17 @@ final class BackgroundPace {
 
     /** Returns 0 if a step may run now, and otherwise the time after which to ask again. */
     long waitNanos() {
+        return reserved ? TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS) : untilNextStepNanos();
+    }
+
+    /** Like {@link #waitNanos}, but keeps the next step for the caller, who must ask again. Work that a timer starts would otherwise always come second. */
+    long reserveStep() {
+        long wait = untilNextStepNanos();
+        reserved = wait > 0;
+        return wait;
+    }
+
+    private long untilNextStepNanos() {
         long sinceTurn = millisSinceTurn(0);
         long untilTurn = sinceTurn < TURN_MILLIS ? 0 : TURNS * TURN_MILLIS - sinceTurn;
         return Math.max(TimeUnit.MILLISECONDS.toNanos(untilTurn), restUntilNanos - now());

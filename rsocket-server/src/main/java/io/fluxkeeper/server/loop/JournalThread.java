@@ -268,9 +268,9 @@ public final class JournalThread implements WorkerThread.Work {
         return ensembleId;
     }
 
-    /** Whether free space is below {@code journal.freeBytesMin}. */
-    public boolean isDiskLow() {
-        return diskSpace != DiskSpaceLevel.PLENTY;
+    /** The free space above {@code journal.freeBytesMin}. It is 0 only while writes are rejected for lack of space. */
+    public long spareDiskBytes() {
+        return diskSpace == DiskSpaceLevel.PLENTY ? Math.max(1, freeBytes.get() - settings.freeBytesMin()) : 0;
     }
 
     private void checkSpace() throws IOException {

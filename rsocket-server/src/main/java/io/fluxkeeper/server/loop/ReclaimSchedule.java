@@ -4,6 +4,7 @@ import io.fluxkeeper.core.store.StateStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Decides when the store looks for unreferenced blobs without a reason of its own, and how fast a round runs. Confined to the store thread. */
 final class ReclaimSchedule {
@@ -13,22 +14,30 @@ final class ReclaimSchedule {
     /** A round reads the whole state, so a large state gets fewer rounds. They read this much on average. */
     private static final long ROW_BYTES_PER_SECOND = 256 << 10;
 
-    /** A round stops resting once the journal has grown by this much, because it must keep up with the writes. */
-    private static final long PACED_LOG_BYTES_MAX = 16 << 20;
+    /** The least {@link #garbageBytesMax}. */
+    private static final long GARBAGE_BYTES_MIN = 16 << 20;
 
     private final BackgroundPace pace;
+    private final LongSupplier spareDiskBytes;
     private long roundAtNanos;
+
+    /** The earliest time for a round that the writes bring forward. */
+    private long earlyRoundAtNanos;
 
     /** Whether disk space or a purge waits for the round at {@link #roundAtNanos}. */
     private boolean requested;
 
     private boolean running;
     private boolean urgent;
+
+    /** The growth of the journal since the latest round began. All of it may be garbage. */
     private long loggedBytes;
 
-    ReclaimSchedule(BackgroundPace pace) {
+    ReclaimSchedule(BackgroundPace pace, LongSupplier spareDiskBytes) {
+        this.spareDiskBytes = spareDiskBytes;
         this.pace = pace;
         this.roundAtNanos = pace.now();
+        this.earlyRoundAtNanos = roundAtNanos;
     }
 
     /** Asks for a round at full speed, which starts after this delay, or when the current round has ended. */
@@ -47,11 +56,19 @@ final class ReclaimSchedule {
 
     void logged(long bytes) {
         loggedBytes += bytes;
-        urgent |= loggedBytes > PACED_LOG_BYTES_MAX;
+    }
+
+    /** Beyond this much, rounds must keep up with the writes. Since the garbage uses up the spare space, it gets half of that at most. */
+    private long garbageBytesMax(StateStore store) {
+        return Math.max(GARBAGE_BYTES_MIN, Math.min(store.reclaimCost(), spareDiskBytes.getAsLong()));
     }
 
     /** Runs one step if it is due, and returns the time after which to call again. */
     long advance(StateStore store) throws IOException {
+        if (loggedBytes > garbageBytesMax(store)) {
+            urgent = true;
+            roundAtNanos = roundAtNanos - earlyRoundAtNanos < 0 ? roundAtNanos : earlyRoundAtNanos;
+        }
         if (!running) {
             startIfDue(store);
         } else if (urgent || pace.waitNanos() == 0) {
@@ -66,18 +83,22 @@ final class ReclaimSchedule {
     private void startIfDue(StateStore store) throws IOException {
         boolean due = pace.now() - roundAtNanos >= 0;
         urgent = requested;
-        loggedBytes = 0;
         if (due) {
             requested = false;
             postpone(store);
         }
         running = store.reclaimStep(due);
+        if (due || running) {
+            loggedBytes = 0;
+        }
     }
 
     private void step(StateStore store) throws IOException {
         long start = pace.now();
         running = store.reclaimStep(false);
-        pace.stepped(start);
+        if (!urgent) {
+            pace.stepped(start);
+        }
         if (!running && !requested) {
             postpone(store);
         }
@@ -87,5 +108,6 @@ final class ReclaimSchedule {
         long seconds = Math.min(
                 INTERVAL_SECONDS_MAX, Math.max(INTERVAL_SECONDS_MIN, store.reclaimCost() / ROW_BYTES_PER_SECOND));
         roundAtNanos = pace.now() + TimeUnit.SECONDS.toNanos(seconds);
+        earlyRoundAtNanos = pace.now() + TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS_MIN);
     }
 }

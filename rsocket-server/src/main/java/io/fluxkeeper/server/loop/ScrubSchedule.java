@@ -104,7 +104,7 @@ public final class ScrubSchedule {
             checkForDeletion(inUse);
         }
         if (isEnabled() && (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass())) {
-            long wait = store.pace().waitNanos();
+            long wait = store.pace().reserveStep();
             if (wait > 0) {
                 stepAtNanos = now + wait;
             } else {

@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +56,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
      */
     private static final Duration COMPACTION_AFTER_COMMIT = Duration.ofMillis(300);
 
-    private volatile BooleanSupplier diskLow = () -> false;
+    private volatile LongSupplier spareDiskBytes = () -> Long.MAX_VALUE;
 
     /** Deltas and tasks, in arrival order. */
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
@@ -106,7 +106,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
             PeerMeters meters,
             PeerFailure failure) {
         this.pace = new BackgroundPace(rank, System::nanoTime, System::currentTimeMillis);
-        this.reclaiming = new ReclaimSchedule(pace);
+        this.reclaiming = new ReclaimSchedule(pace, () -> spareDiskBytes.getAsLong());
         LongAdder rewrites = new LongAdder();
         this.rewriteInputs =
                 new RewriteInputs(mailbox::internal, message -> LOG.warn("{}", message), rewrites::increment);
@@ -137,12 +137,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         thread.start();
     }
 
-    /**
-     * Makes compaction run after every checkpoint while the condition is true. The condition should be true when writes
-     * are blocked by low disk space.
-     */
-    public void compactAfterCommitsWhile(BooleanSupplier condition) {
-        diskLow = condition;
+    /** Makes compaction run sooner as {@link JournalThread#spareDiskBytes} falls, and after every checkpoint while it is 0. */
+    public void watchDisk(LongSupplier spareBytes) {
+        spareDiskBytes = spareBytes;
     }
 
     /**
@@ -380,7 +377,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         commits.record(Duration.ofNanos(lastCommitNanos));
         uncommitted = store.needsCompaction();
         hasIdleWork = true;
-        if (diskLow.getAsBoolean()) {
+        if (spareDiskBytes.getAsLong() == 0) {
             reclaiming.request(COMPACTION_AFTER_COMMIT);
         }
         commitAtNanos = System.nanoTime() + intervalNanos();
@@ -408,7 +405,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     /** Runs one step of copying, repair or compaction if it is due, and returns the time until the next. */
     private long runBackgroundStep() throws IOException {
-        if (diskLow.getAsBoolean() || erasure.awaitsCompaction()) {
+        if (spareDiskBytes.getAsLong() == 0 || erasure.awaitsCompaction()) {
             reclaiming.retrySoon();
         }
         long untilIdleStep = runIdleStep(); // first, because the state file grows until a reader's copy is done

@@ -207,7 +207,7 @@ public final class RunningPeer implements ReplicaListener {
                 this::failed);
         journal.start();
         closeLater(crash -> crash ? journal.kill() : journal.stop());
-        store.compactAfterCommitsWhile(journal::isDiskLow);
+        store.watchDisk(journal::spareDiskBytes);
         WorkerThread pauses = PauseMonitor.start(inputs, this::failed);
         closeLater(crash -> {
             pauses.stop();

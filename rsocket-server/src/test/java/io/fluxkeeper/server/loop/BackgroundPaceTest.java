@@ -33,6 +33,16 @@ class BackgroundPaceTest {
     }
 
     @Test
+    void aReservedStepWaitsForItsLateCaller() {
+        BackgroundPace pace = pace(1);
+        millis += pace.reserveStep() / 1_000_000 + 1;
+
+        assertThat(pace.waitNanos()).isPositive();
+        assertThat(pace.reserveStep()).isZero();
+        assertThat(pace.waitNanos()).isZero();
+    }
+
+    @Test
     void checkpointsThatAreDueTogetherBeginInTurnsAndNoLater() {
         long tenSeconds = 10_000_000_000L;
         for (millis = 0; millis < 1_000; millis += 7) {

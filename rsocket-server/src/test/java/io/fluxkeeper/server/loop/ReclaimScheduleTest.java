@@ -11,10 +11,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReclaimScheduleTest {
     private final FakeStore store = new FakeStore();
     private long millis;
+    private long spareBytes = Long.MAX_VALUE;
 
     /** It is not this peer's turn at time 0. */
     private final ReclaimSchedule schedule =
-            new ReclaimSchedule(new BackgroundPace(1, () -> millis * 1_000_000, () -> millis));
+            new ReclaimSchedule(new BackgroundPace(1, () -> millis * 1_000_000, () -> millis), () -> spareBytes);
 
     @ParameterizedTest
     @CsvSource({"1, 60", "400, 3", "100000, 1"})
@@ -43,6 +44,35 @@ class ReclaimScheduleTest {
         schedule.retrySoon();
         runUntilItRests();
         assertThat(store.rounds).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400, 100000, 410", "4000, 600, 310"})
+    void garbageStaysNearTheSizeOfTheStateAndHalfTheSpareSpace(
+            long stateMebibytes, long spareMebibytes, long garbageMax) throws IOException {
+        store.roundSteps = 3;
+        store.roundBytes = stateMebibytes << 20;
+        long garbage = 0;
+        for (; millis < Duration.ofHours(1).toMillis(); millis += 500) {
+            int rounds = store.rounds;
+            schedule.logged(1 << 20);
+            spareBytes = (spareMebibytes - ++garbage) << 20;
+            runUntilItRests();
+
+            assertThat(garbage).isLessThan(garbageMax);
+            garbage = store.rounds == rounds ? garbage : 0;
+        }
+    }
+
+    @Test
+    void aRoundOverALargeStateKeepsRestingUnderModestWrites() throws IOException {
+        store.roundBytes = 400 << 20;
+        startARoundThatRests();
+
+        schedule.logged(100 << 20);
+        runUntilItRests();
+
+        assertThat(store.stepsLeft).isEqualTo(3);
     }
 
     @Test
