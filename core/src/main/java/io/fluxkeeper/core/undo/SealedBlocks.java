@@ -4,9 +4,7 @@ import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateTable;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,9 +23,6 @@ final class SealedBlocks {
     private final TreeMap<String, UndoBlock> byKey = new TreeMap<>();
     private BlockOrder order;
     private long weight;
-
-    /** The blocks whose rows are in memory, in key order. */
-    private final Set<UndoBlock> inMemory = new LinkedHashSet<>();
 
     /** The keys of the blocks for which this peer's store has a placeholder. */
     final Set<String> lost = new TreeSet<>();
@@ -55,7 +50,7 @@ final class SealedBlocks {
         String key = UndoBlock.keyOf(zxid, newest == null || newest.sealedBy() < zxid ? 0 : newest.number() + 1);
         UndoBlock block = restore(key, row);
         block.bytes = row;
-        inMemory.add(block);
+
         unflushed.put(key, rowOf(block, row));
         unflushedBytes += row.length;
         return block;
@@ -83,7 +78,7 @@ final class SealedBlocks {
         lost.remove(key);
         order.remove(block);
         weight -= block.weight;
-        inMemory.remove(block);
+
         hash -= block.hash;
         StateChange added = unflushed.remove(key);
         if (added == null) {
@@ -136,11 +131,12 @@ final class SealedBlocks {
         unflushedBytes = 0;
     }
 
-    /** Frees the rows that a checkpoint at this zxid has. */
+    /** Frees the rows that a checkpoint at this zxid has. Only the newest blocks have theirs in memory. */
     void committed(long zxid) {
-        for (Iterator<UndoBlock> oldest = inMemory.iterator(); oldest.hasNext(); oldest.remove()) {
-            UndoBlock block = oldest.next();
-            if (block.sealedBy() > zxid) {
+        for (UndoBlock block : byKey.headMap(UndoBlock.keyOf(zxid + 1, 0), false)
+                .descendingMap()
+                .values()) {
+            if (block.bytes == null) {
                 return;
             }
             block.bytes = null;
