@@ -313,7 +313,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
 
     /** Maintains an in-memory copy of a subtree until the cache or the client is closed. */
     public ZnodeCache cache(ObserveSpec spec) {
-        return new ZnodeCache(observe(spec));
+        return spec.endsAtExact() ? new ZnodeCache(observe(spec)) : ZnodeCache.following(spec.path(), observe(spec));
     }
 
     /**

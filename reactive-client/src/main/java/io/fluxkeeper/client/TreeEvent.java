@@ -112,8 +112,8 @@ public sealed interface TreeEvent {
     }
 
     /**
-     * The current state of one znode. These events arrive in path order, interleaved with changes to znodes already
-     * sent.
+     * The current state of one znode. These events arrive in path order, interleaved with changes to the paths that
+     * the transfer has passed.
      *
      * @param stat null if not requested
      * @param data null if not requested or the data is null
@@ -135,7 +135,8 @@ public sealed interface TreeEvent {
     record Exact(
             Zxid zxid,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements TreeEvent {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Integer history) implements TreeEvent {
         /** Creates the event without a {@link ChangePosition#history} hash. */
         public Exact(Zxid zxid) {
             this(zxid, null);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -12,7 +13,10 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -29,6 +33,7 @@ public final class ZnodeCache implements AutoCloseable {
     /**
      * A cached znode.
      *
+     * @param stat the stat as of the znode's own last event; creating or deleting a child does not update it
      * @param data null if the spec excludes data or the data is null
      */
     public record Cached(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {
@@ -59,6 +64,8 @@ public final class ZnodeCache implements AutoCloseable {
             @Nullable Cached before,
             @Nullable Cached after) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(ZnodeCache.class);
+
     private final ConcurrentSkipListMap<ZnodePath, Cached> znodes = new ConcurrentSkipListMap<>();
     private final CopyOnWriteArrayList<CacheSubscription> listeners = new CopyOnWriteArrayList<>();
     private final Sinks.One<ZnodeCache> ready = Sinks.one();
@@ -80,9 +87,30 @@ public final class ZnodeCache implements AutoCloseable {
         source = events.subscribe(this::onEvent, this::end, () -> end(null));
     }
 
-    /** Emits this cache once it has loaded the full state. Fails if the observation fails. */
+    /**
+     * Creates a cache that reloads after a transient failure and logs any other, because a caller of {@link #get}
+     * notices neither. The first load is not retried: {@link #ready} reports its failure.
+     */
+    static ZnodeCache following(ZnodePath path, Flux<TreeEvent> observation) {
+        AtomicBoolean loaded = new AtomicBoolean();
+        return new ZnodeCache(observation
+                .doOnNext(event -> {
+                    if (event instanceof TreeEvent.Exact) {
+                        loaded.set(true);
+                    }
+                })
+                .retryWhen(RetryPolicy.of("the cache of " + path)
+                        .filter(why -> loaded.get()
+                                && (RetryPolicy.isTransient(why) || why instanceof SubscriberStalledException)))
+                .doOnError(why -> LOG.warn("the cache of {} is no longer updated: {}", path, String.valueOf(why))));
+    }
+
+    /** Emits this cache once it has loaded the full state. Fails if a failure has ended the cache, even after that. */
     public Mono<ZnodeCache> ready() {
-        return FatalErrors.guard(ready.asMono());
+        return Mono.defer(() -> {
+            Throwable why = failure;
+            return why == null ? FatalErrors.guard(ready.asMono()) : Mono.error(why);
+        });
     }
 
     /** Returns the cached znode, or null if it does not exist. */
@@ -129,6 +157,11 @@ public final class ZnodeCache implements AutoCloseable {
 
     private void onEvent(TreeEvent event) {
         if (event instanceof TreeEvent.Changed changed) {
+            if (reloading && (lastReloaded == null || changed.path().compareTo(lastReloaded) > 0)) {
+                // The peer has passed this path while skipping unreadable znodes, so no Present event follows for it.
+                removeSkippedZnodes(changed.path());
+                lastReloaded = changed.path();
+            }
             boolean deleted = changed.type() == EventType.DELETED;
             Stat stat = changed.stat();
             put(changed.path(), deleted || stat == null ? null : new Cached(changed.path(), stat, changed.data()));

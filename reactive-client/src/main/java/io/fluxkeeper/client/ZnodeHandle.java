@@ -174,7 +174,8 @@ public final class ZnodeHandle {
 
     /**
      * Reads all children at one point in time, sorted by name; empty if the znode does not exist. Holds them all in
-     * memory. Like {@link #get}, it fails if a value is damaged on all peers.
+     * memory. Like {@link #get}, it fails if this znode is unreadable or a value is damaged on all peers. Unreadable
+     * children are left out.
      */
     public Flux<Znode> children() {
         return state(ObserveSpec.subtree(path.value()).downTo(1))
@@ -188,7 +189,12 @@ public final class ZnodeHandle {
 
     private Flux<Znode> state(ObserveSpec spec) {
         return withFreshness(either -> Mono.using(
-                        () -> either.cache(spec.includingData().untilExact()), ZnodeCache::ready, ZnodeCache::close))
+                                () -> either.cache(spec.includingData().untilExact()),
+                                ZnodeCache::ready,
+                                ZnodeCache::close)
+                        // A stream shows an unreadable znode as missing, so only a read can tell the two apart.
+                        .delayUntil(
+                                cache -> cache.znodes().isEmpty() ? either.raw().exists(path.value()) : Mono.empty()))
                 .flatMapIterable(cache -> cache.znodes().values())
                 .map(ZnodeHandle::withData);
     }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -258,6 +259,67 @@ class WatchIT {
                 })
                 .expectNext("Exact 61 61", "Changed 62 62")
                 .thenCancel()
+                .verify(PATIENCE);
+    }
+
+    /** A peer that has skipped unreadable znodes also sends the changes among them. */
+    @Test
+    void aChangeBeyondTheLastPresentZnodeBelongsToTheState() {
+        FluxkeeperClient client = scene.connect();
+        StepVerifier.create(client.watch(WatchSpec.subtree("/a").after(zxid(1))).map(WatchIT::told))
+                .then(() -> {
+                    TestServer.Received<Watch> watch = server.expect(Watch.class);
+                    watch.send(new WatchItem.Reset(zxid(50)));
+                    watch.send(changed(51));
+                })
+                .expectNext("Reset 50 null", "Changed 51 null")
+                .then(() -> {
+                    comesBackTo(other, zxid(60));
+                    Watch resumed = other.expect(Watch.class).request;
+                    assertThat(resumed.from()).isEqualTo(ChangePosition.after(zxid(51)));
+                    assertThat(resumed.shown()).isEqualTo(ZnodePath.of("/a"));
+                })
+                .thenCancel()
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void theChildrenOfAnUnreadableZnodeAreNotReportedAsNone() {
+        StepVerifier.create(scene.connect().at("/a").children())
+                .then(() -> {
+                    TestServer.Received<Observe> observe = server.expect(Observe.class);
+                    observe.send(new WatchItem.Reset(zxid(5)));
+                    observe.send(new WatchItem.Exact(zxid(5)));
+                    server.expect(ClientRequest.Exists.class).refuse(refused(ErrorCode.NO_AUTH, 5));
+                })
+                .expectErrorMatches(Permissions::isDenied)
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void aLoadedCacheOutlastsAPeerAtItsWatchLimit() {
+        FluxkeeperClient client = scene.connect();
+        try (ZnodeCache cache = client.cache(ObserveSpec.znode("/a"))) {
+            TestServer.Received<Observe> first = server.expect(Observe.class);
+            first.send(new WatchItem.Reset(zxid(5)));
+            first.send(new WatchItem.Exact(zxid(5)));
+            cache.ready().block(PATIENCE);
+
+            first.refuse(refused(ErrorCode.SUBSCRIBER_STALLED, 5));
+            server.expect(Observe.class).refuse(refused(ErrorCode.LIMIT_REACHED, 5));
+            TestServer.Received<Observe> last = server.expect(Observe.class);
+            last.send(new WatchItem.Reset(zxid(7)));
+            last.send(new WatchItem.Present(zxid(7), ZnodePath.of("/a"), ClientFixture.stat(7), null));
+
+            await().until(() -> cache.get("/a") != null);
+        }
+    }
+
+    @Test
+    void aNewCacheOverTheLimitFailsImmediately() {
+        StepVerifier.create(scene.connect().cache(ObserveSpec.znode("/a")).ready())
+                .then(() -> server.expect(Observe.class).refuse(refused(ErrorCode.LIMIT_REACHED, 1)))
+                .expectError(TooBusyException.class)
                 .verify(PATIENCE);
     }
 

@@ -83,6 +83,28 @@ class ZnodeCacheIT {
     }
 
     @Test
+    void keepsAZnodeThatIsCreatedAmongUnreadableOnesDuringALoad() {
+        reset(1);
+        present(1, "/b", "old");
+        exact(1);
+        reset(5);
+        present(5, "/a", "old");
+        changed(6, EventType.CREATED, "/c", "1");
+        changed(7, EventType.DATA_CHANGED, "/a", "1");
+        present(7, "/z", "old");
+        exact(7);
+        assertThat(contents()).containsOnlyKeys("/a", "/c", "/z");
+    }
+
+    @Test
+    void isNoLongerReadyAfterAFailure() {
+        reset(5);
+        exact(5);
+        events.tryEmitError(new SessionExpiredException(null));
+        StepVerifier.create(cache.ready()).verifyError(SessionExpiredException.class);
+    }
+
+    @Test
     void restartsEvictionWhenAResetInterruptsAReset() {
         reset(5);
         present(5, "/a", "old");

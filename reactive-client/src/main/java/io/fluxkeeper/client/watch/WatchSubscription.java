@@ -61,7 +61,7 @@ public final class WatchSubscription implements Subscription {
      */
     private @Nullable ChangePosition position;
 
-    /** The last znode received during a full-state transfer; otherwise null. */
+    /** The highest path received during a full-state transfer; otherwise null. */
     private @Nullable ZnodePath lastResynced;
 
     /**
@@ -318,19 +318,7 @@ public final class WatchSubscription implements Subscription {
             resetting = reset;
             return;
         }
-        if (resetting != null) {
-            if (position != null) {
-                LOG.warn(
-                        "{} of {} cannot resume after {} and restarts from the current state; a subscriber that ignores"
-                                + " TreeEvent.Reset misses the changes in between",
-                        spec.route().name(),
-                        spec.path(),
-                        position);
-            }
-            resyncing = true;
-            buffer.add(new TreeEvent.Reset(resetting.zxid()), position);
-            resetting = null;
-        }
+        applyPendingReset();
         ChangePosition before = position;
         position = positionAfter(item);
         if (item instanceof WatchItem.Present present) {
@@ -343,7 +331,29 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
+    private void applyPendingReset() {
+        if (resetting != null) {
+            if (position != null) {
+                LOG.warn(
+                        "{} of {} cannot resume after {} and restarts from the current state; a subscriber that ignores"
+                                + " TreeEvent.Reset misses the changes in between",
+                        spec.route().name(),
+                        spec.path(),
+                        position);
+            }
+            resyncing = true;
+            buffer.add(new TreeEvent.Reset(resetting.zxid()), position);
+            position = positionAfter(resetting);
+            lastResynced = null;
+            resetting = null;
+        }
+    }
+
     private void onChanged(WatchItem.Changed changed) {
+        applyPendingReset();
+        if (resyncing && (lastResynced == null || changed.path().compareTo(lastResynced) > 0)) {
+            lastResynced = changed.path(); // the peer has passed this path while skipping unreadable znodes
+        }
         Zxid zxid = changed.zxid();
         ChangePosition behind = changed.last()
                 ? positionAfter(changed)
