@@ -2,9 +2,11 @@ package io.fluxkeeper.client.recipe.config;
 
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.protocol.ChangePosition;
-import io.fluxkeeper.core.protocol.EventType;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -13,26 +15,50 @@ final class ObservedData {
     /** Stands for null data, and is told from empty data by its identity. */
     static final byte[] NO_DATA = {};
 
+    /** Stands for data of which no reachable peer has an intact copy. Also compared by identity. */
+    static final byte[] DAMAGED = {};
+
     private final SortedMap<ZnodePath, byte[]> znodes = new TreeMap<>();
+
+    /** The latest event of each znode in the unfinished transaction or resync. */
+    private final Map<ZnodePath, TreeEvent.OfZnode> pending = new TreeMap<>();
+
     private boolean resyncing = true;
 
     /**
-     * Applies an event and returns whether the copy is now consistent. The copy is consistent if no resync is in
-     * progress and the event is the last of its transaction.
+     * Accepts an event and returns whether the copy was updated. That happens only at the end of a transaction or a
+     * resync, because a slow subscriber reads the copy at an arbitrary time.
      */
     synchronized boolean apply(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             resyncing = true;
-            znodes.clear();
+            pending.clear();
         } else if (event instanceof TreeEvent.Exact) {
             resyncing = false;
-        } else if (event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED) {
-            znodes.remove(changed.path());
+            znodes.clear();
         } else if (event instanceof TreeEvent.OfZnode znode) {
-            byte[] data = znode.data();
-            znodes.put(znode.path(), data == null ? NO_DATA : data);
+            pending.put(znode.path(), znode);
         }
-        return !resyncing && isLastOfItsTransaction(event);
+        if (resyncing || !isLastOfItsTransaction(event)) {
+            return false;
+        }
+        pending.values().forEach(this::store);
+        pending.clear();
+        return true;
+    }
+
+    private void store(TreeEvent.OfZnode znode) {
+        Stat stat = znode.stat();
+        if (stat == null) {
+            znodes.remove(znode.path());
+        } else {
+            znodes.put(
+                    znode.path(), Objects.requireNonNullElse(znode.data(), stat.dataLength() > 0 ? DAMAGED : NO_DATA));
+        }
+    }
+
+    synchronized int size() {
+        return znodes.size();
     }
 
     private static boolean isLastOfItsTransaction(TreeEvent event) {

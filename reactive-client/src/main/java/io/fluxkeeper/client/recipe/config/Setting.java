@@ -24,6 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
@@ -39,6 +40,12 @@ public final class Setting<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Setting.class);
     private static final Duration RETRY_MIN = Duration.ofMillis(5);
     private static final Duration RETRY_MAX = Duration.ofMillis(500);
+
+    /**
+     * The largest subtree that is decoded on the client's event loop. Each transaction decodes the whole subtree, so a
+     * burst of writes to a larger one would delay the session's heartbeats.
+     */
+    private static final int INLINE_ZNODES_MAX = 100;
 
     private final ZnodePath path;
     private final Type type;
@@ -85,7 +92,8 @@ public final class Setting<T> {
      * Like {@link #values}, but maps a subtree to an object whose fields are the child znodes. A znode with children
      * becomes a nested object. A leaf's data is treated as text if it is not valid JSON or its field is a
      * {@code String}, and as JSON otherwise. The changes of one transaction are emitted together. The codec must read
-     * JSON.
+     * JSON. A subtree of more than 100 znodes is decoded and emitted on a worker thread, and the transactions that
+     * arrive meanwhile are emitted together.
      */
     public Flux<T> treeValues(FluxkeeperClient client) {
         return updates(client, true).mapNotNull(update -> update.orElse(null));
@@ -106,6 +114,12 @@ public final class Setting<T> {
             AtomicReference<@Nullable T> last = new AtomicReference<>();
             return RetryPolicy.observe(client, spec.includingData())
                     .filter(stored::apply)
+                    .onBackpressureLatest() // merges the changes that arrive while a large subtree is decoded
+                    .concatMap(
+                            event -> stored.size() > INLINE_ZNODES_MAX
+                                    ? Mono.just(event).publishOn(Schedulers.boundedElastic())
+                                    : Mono.just(event),
+                            0)
                     .onBackpressureLatest()
                     .map(event -> Optional.ofNullable(readIfChanged(codec(client), stored.znodes(), tree, last)));
         });
@@ -125,6 +139,11 @@ public final class Setting<T> {
             return null;
         }
         try {
+            znodes.forEach((znode, stored) -> {
+                if (stored == ObservedData.DAMAGED) {
+                    throw new InvalidSettingException(path.value(), "has damaged data at " + znode, null);
+                }
+            });
             byte[] data = znodes.get(path);
             T value = tree ? document.readTree(znodes) : document.read(data == ObservedData.NO_DATA ? null : data);
             return value.equals(last.getAndSet(value)) ? null : value;

@@ -49,8 +49,10 @@ final class SubtreeJson {
 
     private static String leaf(byte[] data, JavaType type) {
         String text = new String(data, StandardCharsets.UTF_8);
-        JsonNode json = Json.parse(data);
-        if (type.isTypeOrSubTypeOf(CharSequence.class)) {
+        boolean isText = type.isTypeOrSubTypeOf(CharSequence.class);
+        // Parsing plain text costs an exception, and text without a quote cannot be a JSON string.
+        JsonNode json = isText && text.indexOf('"') < 0 ? null : Json.parse(data);
+        if (isText) {
             return quoted(json != null && json.isTextual() ? json.textValue() : text);
         }
         if (type.hasRawClass(byte[].class) && (json == null || !json.isTextual())) {
