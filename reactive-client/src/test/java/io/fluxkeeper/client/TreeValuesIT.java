@@ -79,6 +79,13 @@ class TreeValuesIT {
         assertThat(seen).containsExactly("/db has damaged data at /db/password");
     }
 
+    /** With credit for only a few events per round trip, a recipe falls ever further behind a busy writer. */
+    @Test
+    void eventsAreRequestedInBatches() {
+        setting.treeValues(client).subscribe();
+        scene.server.expect(Observe.class).awaitDemand(258);
+    }
+
     private TestServer.Received<Observe> load(WatchItem password) {
         TestServer.Received<Observe> observe = scene.server.expect(Observe.class);
         observe.send(new WatchItem.Reset(zxid(5)));

@@ -19,6 +19,9 @@ final class ReadableObservation {
     /** How often a missing znode is read, because the creation of an unreadable znode causes no event. */
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
+    /** Without a prefetch, the peer could send only three events per round trip, and a busy writer would outrun them. */
+    private static final int PREFETCH = 256;
+
     private final FluxkeeperClient client;
     private final ObserveSpec spec;
     private volatile boolean visible;
@@ -37,7 +40,7 @@ final class ReadableObservation {
                 .doOnError(failure -> denial = failure)
                 .onErrorComplete();
         return client.observe(spec)
-                .concatMap(this::checked)
+                .concatMap(this::checked, PREFETCH)
                 .takeUntilOther(denied)
                 .concatWith(Mono.defer(() -> Mono.justOrEmpty(denial).flatMap(Mono::error)));
     }

@@ -3,20 +3,24 @@ package io.fluxkeeper.testing.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.config.Setting;
 import io.fluxkeeper.core.znode.ZnodeData;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** A setting neither alters nor loses what is stored. */
 class SettingValuesTest {
@@ -80,6 +84,27 @@ class SettingValuesTest {
                             "'a','weight':2,'zone':2",
                             "'c','weight':1,'zone':4")
                     .doesNotContain("gone", "'zone':3");
+        });
+    }
+
+    /** Decoding the tree once per write would keep the event loop from sending heartbeats. */
+    @Test
+    void aBurstOfWritesToALargeTreeIsNotDecodedOneByOne() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.client();
+            int leaves = 300;
+            Flux<ZnodeHandle> all = Flux.range(0, leaves).map(i -> client.at("/t/" + i));
+            ensemble.await(all.concatMap(leaf -> leaf.put("0")).then());
+            List<Map<String, Integer>> seen = new ArrayList<>();
+            Setting.of("/t", new TypeReference<Map<String, Integer>>() {})
+                    .treeValues(client)
+                    .subscribe(seen::add);
+            ensemble.runUntil(() -> !seen.isEmpty());
+
+            ensemble.await(all.flatMap(leaf -> leaf.set("1")).then());
+
+            ensemble.runUntil(() -> !seen.get(seen.size() - 1).containsValue(0));
+            assertThat(seen.size()).isLessThan(leaves / 2);
         });
     }
 
