@@ -68,6 +68,9 @@ public final class Restoration {
      */
     private static final String LOST_AND_FOUND = "lost+found";
 
+    /** An empty file that exists while a restore runs. Without it, a half-written directory would look like a new peer's. */
+    private static final String UNFINISHED = "restore.unfinished";
+
     private final FileSystemPort files;
     private final StateDirectory stores;
     private final Options options;
@@ -107,12 +110,42 @@ public final class Restoration {
      */
     public StateMeta run(Source backup) throws IOException {
         requireEmpty();
-        StateMachine state = load(backup);
+        StateMachine state = markAndLoad(backup);
         Source filtered = consumer -> {
             MemberListFilter rows = new MemberListFilter(state, consumer);
             return rows.filteredMeta(backup.read(rows));
         };
-        return write(filtered, state.semanticsVersion(), state.lastTimeMillis(), state.sessions());
+        StateMeta meta = write(filtered, state.semanticsVersion(), state.lastTimeMillis(), state.sessions());
+        unmark();
+        return meta;
+    }
+
+    /** A rejected backup leaves the directory as it was. */
+    private StateMachine markAndLoad(Source backup) throws IOException {
+        if (files.list().contains(UNFINISHED)) {
+            return load(backup);
+        }
+        files.create(UNFINISHED).close();
+        files.syncDirectory();
+        try {
+            return load(backup);
+        } catch (IOException rejected) {
+            unmark();
+            throw rejected;
+        }
+    }
+
+    private void unmark() throws IOException {
+        files.delete(UNFINISHED);
+        files.syncDirectory();
+    }
+
+    /** @throws DataDirectoryException if a restore into the directory is running, or has failed or been interrupted */
+    public static void requireFinished(FileSystemPort files) throws IOException {
+        if (files.list().contains(UNFINISHED)) {
+            throw new DataDirectoryException("The restore into " + files.location()
+                    + " has not finished. Unless it is still running, empty the directory and restore again.");
+        }
     }
 
     /**
@@ -127,7 +160,8 @@ public final class Restoration {
     }
 
     private void requireEmpty() throws IOException {
-        if (!files.list().stream().allMatch(LOST_AND_FOUND::equals)) {
+        if (!Set.of(LOST_AND_FOUND, UNFINISHED).containsAll(files.list())) {
+            requireFinished(files);
             throw new DataDirectoryException("The data directory " + files.location()
                     + " is not empty: restore into a new or empty directory. A restore never overwrites"
                     + " existing data.");

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.runtime;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
@@ -283,6 +284,7 @@ public final class PeerAssembly implements PeerComponents {
                     SemanticsVersion.known(),
                     new SecureRandom().nextInt());
             FileSystemPort all = SplitDirectories.of(files, config.journalDirectory(), PeerAssembly::inBackground);
+            Restoration.requireFinished(all);
             MvStateStores states = new MvStateStores(files, config.id());
             PeerRecovery.Recovered recovered = PeerRecovery.start(all, states, options);
             directory = new RepairDirectory(

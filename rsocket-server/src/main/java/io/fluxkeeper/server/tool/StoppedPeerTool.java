@@ -2,6 +2,7 @@ package io.fluxkeeper.server.tool;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
@@ -40,6 +41,7 @@ abstract class StoppedPeerTool extends Tool {
         }
         DiskFiles data = new DiskFiles(directory);
         FileSystemPort files = SplitDirectories.of(data, journalDirectory);
+        Restoration.requireFinished(files);
         PeerId peer = JournalRecovery.writerOf(files);
         if (peer == null) {
             throw new IOException(directory + " is not a peer's data directory: it has no journal."
