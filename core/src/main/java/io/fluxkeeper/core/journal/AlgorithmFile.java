@@ -24,19 +24,31 @@ public final class AlgorithmFile {
      * @throws DataDirectoryException if another algorithm wrote the directory
      */
     public static void require(FileSystemPort files, Algorithm algorithm, JournalRecovery journal) throws IOException {
-        Algorithm written = files.list().contains(NAME) ? read(files) : null;
-        Algorithm known = written == null ? journal.writtenBy() : written;
-        if (known != null && known != algorithm) {
-            throw new DataDirectoryException("The data directory " + files.location() + " was written with " + known
-                    + ", but this peer is configured for " + algorithm + ": start it with --consensus=" + known
-                    + ", or give it a new data directory.");
-        }
+        Algorithm written = read(files);
+        requireSame(files, algorithm, written == null ? journal.writtenBy() : written);
         if (written == null) {
             write(files, algorithm);
         }
     }
 
+    /** Like {@link #require}, but writes nothing and does not consult the journal. */
+    public static void check(FileSystemPort files, Algorithm algorithm) throws IOException {
+        requireSame(files, algorithm, read(files));
+    }
+
+    private static void requireSame(FileSystemPort files, Algorithm algorithm, @Nullable Algorithm known)
+            throws DataDirectoryException {
+        if (known != null && known != algorithm) {
+            throw new DataDirectoryException("The data directory " + files.location() + " was written with " + known
+                    + ", but this peer is configured for " + algorithm + ": start it with --consensus=" + known
+                    + ", or give it a new data directory.");
+        }
+    }
+
     private static @Nullable Algorithm read(FileSystemPort files) throws IOException {
+        if (!files.list().contains(NAME)) {
+            return null;
+        }
         try (FileSystemPort.OpenFile file = files.open(NAME)) {
             String text = new String(file.read(0, BYTES_MAX), StandardCharsets.UTF_8);
             return text.endsWith("\n")

@@ -2,8 +2,13 @@ package io.fluxkeeper.server.tool;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.backup.Restoration;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.journal.AlgorithmFile;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.server.StartException;
@@ -21,9 +26,11 @@ import io.fluxkeeper.server.process.DataOverride;
 import io.fluxkeeper.server.process.Flags;
 import io.fluxkeeper.server.process.NetworkWait;
 import io.fluxkeeper.server.runtime.TlsPorts;
+import io.fluxkeeper.server.takeover.TakeOverFlags;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -54,6 +61,10 @@ final class CheckCommand extends Tool {
 
     @Mixin
     private Flags flags = new Flags();
+
+    @Mixin
+    @SuppressWarnings("UnusedVariable") // lets the peer's command line pass unchanged
+    private TakeOverFlags takeOver = new TakeOverFlags();
 
     @Override
     public void run(TerminalOutput out) throws UsageException {
@@ -134,7 +145,11 @@ final class CheckCommand extends Tool {
         }
         try {
             if (Files.exists(config.data())) {
-                SplitDirectories.check(new DiskFiles(config.data()), journal);
+                DiskFiles data = new DiskFiles(config.data());
+                SplitDirectories.check(data, journal);
+                Restoration.requireFinished(data);
+                AlgorithmFile.check(data, config.consensus());
+                requireMajority(config, EnsembleFile.readIfIntact(data));
             }
             Path logged = journal == null ? config.data() : journal;
             PeerId writer = Files.exists(logged) ? JournalRecovery.writerOf(new DiskFiles(logged)) : null;
@@ -144,8 +159,22 @@ final class CheckCommand extends Tool {
             }
         } catch (DataDirectoryException misplaced) {
             throw new ConfigException(String.valueOf(misplaced.getMessage()));
+        } catch (AccessDeniedException denied) {
+            throw new ConfigException("data: " + Tools.describe(denied) + "; the peer's user must own its files");
         } catch (IOException unreadable) {
             // A running peer may just have deleted a segment. Damage is for `verify` to find.
+        }
+    }
+
+    private static void requireMajority(ServerConfig config, PersistedMembership stored) {
+        JointConfig members = stored.members();
+        boolean acceptsLoss = config.acceptLoss() && !stored.lossAccepted();
+        if (members != null
+                && !stored.hasMemberList()
+                && !acceptsLoss
+                && !members.quorum().isReachedBy(config.ensemble().keySet())) {
+            throw new ConfigException("ensemble: " + config.data() + " needs a majority of the peers "
+                    + members.describe() + "; list all members");
         }
     }
 

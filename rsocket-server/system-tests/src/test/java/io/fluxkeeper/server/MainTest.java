@@ -2,6 +2,11 @@ package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.HostPort;
@@ -245,9 +250,13 @@ class MainTest {
         assertThat(text(err)).contains(message).hasLineCount(1);
     }
 
-    private int check(String yaml) throws IOException {
+    private int check(String yaml, String... flags) throws IOException {
         Path file = Files.writeString(directory.resolve("peer.yaml"), yaml.replace("DIR", directory.toString()));
-        return run(() -> parts, (server, timeout, ended) -> {}, "check", file.toString());
+        return run(
+                () -> parts,
+                (server, timeout, ended) -> {},
+                Stream.concat(Stream.of("check", file.toString()), Stream.of(flags))
+                        .toArray(String[]::new));
     }
 
     @Test
@@ -271,5 +280,19 @@ class MainTest {
         assertThat(check(yaml)).isEqualTo(2);
 
         assertThat(text(err)).contains(message).hasLineCount(1);
+    }
+
+    @Test
+    void checkComparesTheConfigurationWithTheData() throws IOException {
+        Files.writeString(directory.resolve("peer.consensus"), "multi-paxos\n");
+        EnsembleFile.write(
+                new DiskFiles(directory),
+                PersistedMembership.NONE.with(JointConfig.initial(List.of(new PeerId(1), new PeerId(2)))));
+
+        assertThat(check("{data: DIR}")).isEqualTo(2);
+        assertThat(check("{data: DIR, consensus: multi-paxos}")).isEqualTo(2);
+        assertThat(text(err)).contains("was written with multi-paxos", "a majority of the peers 1, 2");
+        assertThat(check("{data: DIR, consensus: multi-paxos}", "--accept-loss", "--take-over", "zoo.cfg"))
+                .isZero();
     }
 }

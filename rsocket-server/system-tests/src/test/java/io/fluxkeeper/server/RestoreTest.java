@@ -6,11 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.backup.BackupReader;
+import io.fluxkeeper.core.backup.Restoration;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.tool.Tools;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -22,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Restores a backup that contains a live session and a member list. Covers late peers, lost disks and operator
@@ -183,5 +191,34 @@ class RestoreTest {
     void onlyItsOwnerCanReadABackup() throws IOException {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backups.resolve("zab"))))
                 .isEqualTo("rw-------");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void noPeerStartsOnAnInterruptedRestore(int interruptedPass) throws Exception {
+        Path data = directory.resolve("restored-1");
+        DiskFiles files = new DiskFiles(data);
+        PeerId id = new PeerId(1);
+        byte[] backup = Files.readAllBytes(backups.resolve("zab"));
+        AtomicInteger passes = new AtomicInteger();
+        Restoration restoration =
+                new Restoration(files, new MvStateStores(files, id), new Restoration.Options(id, Algorithm.ZAB, 0, 0));
+        assertThatThrownBy(() -> restoration.run(chunks -> {
+                    if (passes.incrementAndGet() == interruptedPass) {
+                        throw new IllegalStateException("interrupted");
+                    }
+                    return new BackupReader(new ByteArrayInputStream(backup)).read(chunks);
+                }))
+                .hasMessage("interrupted");
+
+        try (RestoredPeers peers = new RestoredPeers(directory, "zab")) {
+            assertThatThrownBy(() -> peers.start(1)).hasMessageContaining("has not finished");
+            assertThatThrownBy(() -> tool("verify", data)).hasMessageContaining("has not finished");
+            assertThatThrownBy(() -> tool("check", "--data", data)).hasMessageContaining("has not finished");
+            if (interruptedPass == 1) { // nothing was written yet, so the directory need not be emptied
+                peers.restore(1, backups.resolve("zab"));
+                peers.start(1);
+            }
+        }
     }
 }
