@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -35,6 +36,9 @@ public final class AtomicNewFile {
             throw new NoSuchFileException(directory.toString());
         }
         Path unfinished = Files.createTempFile(directory, file.getFileName() + ".", ".unfinished");
+        if (unfinished.getFileSystem().equals(FileSystems.getDefault())) {
+            unfinished.toFile().deleteOnExit(); // SIGINT and SIGTERM skip the finally block
+        }
         try {
             writer.fill(unfinished);
             try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
@@ -43,6 +47,11 @@ public final class AtomicNewFile {
             publish(unfinished, file);
         } finally {
             Files.deleteIfExists(unfinished);
+        }
+        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
+            names.force(true);
+        } catch (IOException unsupported) {
+            // Windows and some network shares cannot sync a directory. The file itself is complete.
         }
     }
 

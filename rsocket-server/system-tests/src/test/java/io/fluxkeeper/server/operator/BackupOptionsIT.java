@@ -2,10 +2,14 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.tls.TestCertificates;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,5 +135,27 @@ class BackupOptionsIT {
     @Test
     void suggestsTlsOptionsAtATlsPort() throws Exception {
         assertThat(backUp(Map.of())).contains("requires TLS", "--ca FILE");
+    }
+
+    @Test
+    void anInterruptedBackupLeavesNoFile(@TempDir Path target) throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                ChildProcess backup = Launcher.java("-Xmx128m", "-XX:TieredStopAtLevel=1")
+                        .main(
+                                "io.fluxkeeper.server.Main",
+                                "backup",
+                                target.resolve("backup"),
+                                "--admin",
+                                "127.0.0.1:" + silent.getLocalPort())
+                        .withoutEnvironment("FLUXKEEPER_")
+                        .start()) {
+            silent.setSoTimeout((int) SOON.toMillis());
+            try (Socket unanswered = silent.accept()) {
+                backup.terminate();
+                backup.awaitExit();
+            }
+        }
+
+        assertThat(target).isEmptyDirectory();
     }
 }
