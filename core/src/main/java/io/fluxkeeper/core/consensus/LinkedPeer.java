@@ -254,8 +254,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** A message for the operator if this peer is no longer a member; otherwise empty. */
     final String removedNote() {
-        String removed = voterTracker.removedNote();
-        return removed.isEmpty() && !recovery.isAccepted() ? supersession.note() : removed;
+        if (ensemble.isSelfRemoved()) {
+            return supersession.removalNote();
+        }
+        return recovery.isAccepted() ? "" : supersession.note();
     }
 
     /** Whether this peer takes part in elections. */

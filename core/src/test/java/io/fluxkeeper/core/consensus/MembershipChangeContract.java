@@ -9,6 +9,7 @@ import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -580,5 +581,23 @@ public abstract class MembershipChangeContract {
         cluster.runUntil("all serve", cluster::allServe);
         cluster.ticks(50);
         assertThat(List.of(1, 2, 3)).allMatch(id -> settled(cluster, peers(1, 2, 3), id));
+    }
+
+    @Test
+    void aRemovedPeerAdvisesAStopOnlyOnceItsVoteIsNotNeeded() {
+        BroadcastCluster cluster = serving(3, 3);
+        cluster.crash(cluster.host(1));
+        cluster.crash(cluster.host(2));
+        write(cluster, peers(1, 2), 3);
+        cluster.runUntil("it stops serving", () -> !served(cluster, 3));
+        VoterSet old = cluster.host(3).disk().memory().members().committed();
+
+        assertThat(noteAfterExclusion(cluster, 3, old)).contains("keep it running");
+        assertThat(noteAfterExclusion(cluster, 3, old.next(1, peers(1, 2)))).contains("no longer a member: stop it");
+    }
+
+    private static String noteAfterExclusion(BroadcastCluster cluster, int id, VoterSet voters) {
+        cluster.host(id).handle(new Input.Excluded(new PeerId(1), new MembershipReport(voters, new TreeMap<>())));
+        return cluster.host(id).status().note();
     }
 }

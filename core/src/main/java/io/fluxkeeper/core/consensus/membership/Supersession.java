@@ -18,6 +18,9 @@ public final class Supersession {
 
     private long reportedUntil;
 
+    /** The committed configuration in the latest rejection. A removed voter loses its links before it hears of that commit. */
+    private @Nullable VoterSet reportedCommit;
+
     public Supersession(LinkedPeer peer, int timeoutTicks) {
         this.peer = peer;
         this.timeoutTicks = timeoutTicks;
@@ -26,6 +29,9 @@ public final class Supersession {
     /** Returns whether the report has superseded this peer, which must then leave its role. */
     public boolean onReport(PeerId from, MembershipReport theirs, boolean serves) {
         VoterSet voters = theirs.voters();
+        if (!voters.isForced()) {
+            reportedCommit = voters;
+        }
         if (peer.linkTo(from) != 0 || !isMissed(voters)) {
             return false;
         }
@@ -85,6 +91,20 @@ public final class Supersession {
                 && ours != null
                 && voters.isNewerThan(ours.committed())
                 && ours.proposed().stream().allMatch(voters::isNewerThan);
+    }
+
+    /** Tells the operator whether this peer, which the member list omits, can be stopped. {@code fluxkeeper ensemble} reads this text. */
+    public String removalNote() {
+        PeerId self = peer.self();
+        JointConfig known = peer.voterTracker.members();
+        boolean votes = known == null || reportedCommit == null
+                ? peer.voterTracker.isVoter(self)
+                : known.commit(reportedCommit).quorum().voters().contains(self);
+        return votes
+                ? "peer " + self
+                        + " is being removed, but a quorum may still need its vote: keep it running until `fluxkeeper ensemble` no longer lists it"
+                : "peer " + self + " is no longer a member: stop it, or add it again with `fluxkeeper ensemble " + self
+                        + "=HOST:PEERPORT:CLIENTPORT`";
     }
 
     /** A message for the operator; empty unless this peer is superseded. */

@@ -116,15 +116,6 @@ public final class VoterTracker {
                         + " --ensemble that omits them";
     }
 
-    /** A message for the operator if this peer was removed from the member list; otherwise empty. */
-    public String removedNote() {
-        PeerId self = ensemble.self();
-        return ensemble.isSelfRemoved()
-                ? "peer " + self + " is no longer a member: stop it, or add it again with `fluxkeeper ensemble " + self
-                        + "=HOST:PEERPORT:CLIENTPORT`"
-                : "";
-    }
-
     /** Whether the peer is a voter in the current, possibly joint, configuration. */
     public boolean isVoter(PeerId peer) {
         return quorum.voters().contains(peer);

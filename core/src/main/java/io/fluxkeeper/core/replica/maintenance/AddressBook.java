@@ -45,6 +45,12 @@ final class AddressBook {
         return announced.remove(peer) != null;
     }
 
+    /** Whether the peer is connected, and has announced a member list that is older than {@code current}. */
+    boolean hasListBefore(PeerId peer, Zxid current) {
+        AddressAnnouncement announcement = announced.get(peer);
+        return announcement != null && current.isAfter(announcement.listZxid());
+    }
+
     /** The newest member list that a connected peer has announced; null if none was written after {@code known}. */
     @Nullable MemberList announcedListAfter(Zxid known) {
         Zxid newest = known;

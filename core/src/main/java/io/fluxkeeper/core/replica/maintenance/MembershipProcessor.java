@@ -51,6 +51,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
     /** How long a replaced peer waits before it asks again whether it is listed. */
     private static final int REPLACED_RETRY_MILLIS = 10_000;
 
+    /** How long a leader keeps the link to a removed follower that has not yet applied its removal. */
+    private static final int DEPARTURE_MILLIS_MAX = 5_000;
+
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> effects;
     private final AddressBook addresses;
@@ -79,6 +82,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     /** The peers that have replaced this one, each with the tick until which it gets no link. */
     private final SortedMap<PeerId, Long> avoided = new TreeMap<>();
+
+    /** The removed followers that keep their link until they announce the new list, each with the tick of its deadline. */
+    private final SortedMap<PeerId, Long> departing = new TreeMap<>();
 
     public MembershipProcessor(ReplicaContext context, Consumer<ReplicaEffect> effects) {
         this.context = context;
@@ -130,6 +136,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     private void addressesChanged() {
         learned = addresses.announcedListAfter(listZxid);
+        departing.keySet().removeIf(peer -> !addresses.hasListBefore(peer, listZxid));
         if (wanted != null && addresses.trusts(wanted)) {
             successors = successorsIn(wanted);
         }
@@ -161,6 +168,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
     @Override
     public void tick() {
         linksOutdated |= avoided.values().removeIf(until -> until <= context.tick);
+        linksOutdated |= departing.values().removeIf(until -> until <= context.tick);
         if (warning != null) { // The warning about another ensemble expires over time, so refresh it.
             updateWarning();
         }
@@ -239,6 +247,11 @@ public final class MembershipProcessor implements ReplicaProcessor {
                     context.everServed && (wanted == null || !successors.isEmpty() || addresses.trusts(wanted));
             successors = trusted ? successorsIn(list) : List.of();
             wanted = list;
+            for (PeerId follower : context.broadcast.servingFollowers().keySet()) {
+                if (!list.peers().containsKey(follower)) {
+                    departing.putIfAbsent(follower, context.tick + context.ticksOf(DEPARTURE_MILLIS_MAX));
+                }
+            }
             context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(list));
             context.broadcast.handle(new Input.MemberListStored(list.voters(), list.addresses()), context.effects);
             announcing.forEach(this::announce);
@@ -297,6 +310,8 @@ public final class MembershipProcessor implements ReplicaProcessor {
         if (known.followed != null) {
             links.putIfAbsent(known.followed, "");
         }
+        // No commit waits for an observer, which must learn of its removal to redirect its clients.
+        departing.keySet().forEach(peer -> links.putIfAbsent(peer, ""));
         links.keySet().removeAll(avoided.keySet());
         return links;
     }

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import reactor.core.publisher.Flux;
 
 /** One membership change replaces all the peers that the clients were configured with. */
 class MovedEnsembleTest {
@@ -110,5 +111,26 @@ class MovedEnsembleTest {
             ensemble.runUntil(
                     () -> watched.stream().anyMatch(event -> event.zxid().equals(written)), MOVE_MAX);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLaggingObserverLearnsOfItsRemovalAndRedirectsItsClients(Algorithm consensus) {
+        THREE.consensus(consensus).run(ensemble -> {
+            List<PeerId> voters = ensemble.peers();
+            PeerId observer = Operator.startPeers(ensemble, 1).get(0);
+            Operator.moveTo(ensemble, voters, List.of(observer));
+            FluxkeeperClient voter = ensemble.await(FluxkeeperClient.builder()
+                    .addresses(Operator.addressOf(ensemble, ensemble.leader()))
+                    .connect());
+
+            ensemble.world().network().trickle(Peers.machine(ensemble.leader()), Peers.machine(observer), ofMillis(10));
+            ensemble.await(Flux.range(0, 50)
+                    .concatMap(each -> voter.at("/busy").put(""))
+                    .then(voter.admin().members().replace(Operator.members(voters, List.of()))));
+            ensemble.runUntil(() -> !ensemble.hosts().host(observer).serves(), MOVE_MAX);
+
+            Clients.connect(ensemble, Operator.addressOf(ensemble, observer)).requireService(ensemble);
+        });
     }
 }
