@@ -79,7 +79,9 @@ final class EnsembleCommand extends ServiceCommand {
                 (all ? members.replace(changes) : members.change(changes)).then(Mono.fromSupplier(client::lastSeen));
         Zxid written;
         try {
-            written = service.awaitWrite(change.removed().isEmpty() ? write : write.or(seenElsewhere(service, change)));
+            written = change.isNeedless()
+                    ? change.before().zxid()
+                    : service.awaitWrite(change.removed().isEmpty() ? write : write.or(seenElsewhere(service, change)));
         } catch (IllegalArgumentException wrong) {
             throw usageError(String.valueOf(wrong.getMessage()));
         }
@@ -90,7 +92,7 @@ final class EnsembleCommand extends ServiceCommand {
         return follow(service, change, poll(service, client, change, written), startNanos);
     }
 
-    /** A removed observer may be cut off before it can answer the write. Never ends by itself: the write has the timeout. */
+    /** A leader of an earlier release cuts a removed observer off before it can answer the write. Never ends by itself: the write has the timeout. */
     private static Mono<Zxid> seenElsewhere(BlockingClient service, MembershipChange change) {
         return Mono.defer(() -> service.queryAnonymously(
                         change.remainingAddresses(),
@@ -130,6 +132,11 @@ final class EnsembleCommand extends ServiceCommand {
                     .orElse(null);
             long now = System.nanoTime();
             if (table == null) {
+                if (service.statusOfAllPeers().stream()
+                        .anyMatch(peer -> peer.status() != null && change.isConfirmedBy(peer.status()))) {
+                    printStoppable(change, List.of());
+                    return Cli.OK;
+                }
                 if (now - deadline >= 0 || now - answeredNanos >= timeout) {
                     console.printError(
                             "the change is recorded, but no member tells this command whether it is complete; run"
@@ -165,15 +172,18 @@ final class EnsembleCommand extends ServiceCommand {
             console.printError("the change was recorded, but a later change has overridden it");
             return Cli.REFUSED;
         }
+        printStoppable(change, table.pending());
+        return Cli.OK;
+    }
+
+    private void printStoppable(MembershipChange change, List<ServerReply.Member> pending) {
         String stoppable = change.removed().stream()
-                .filter(id -> table.pending().stream()
-                        .noneMatch(member -> member.peer().value() == id))
+                .filter(id -> pending.stream().noneMatch(member -> member.peer().value() == id))
                 .map(String::valueOf)
                 .collect(Collectors.joining(", "));
         if (!stoppable.isEmpty() && !environment().json()) {
-            console.out().println("Peers that can be stopped: " + stoppable);
+            environment().console().out().println("Peers that can be stopped: " + stoppable);
         }
-        return Cli.OK;
     }
 
     /** Prints the table if it has changed. JSON is printed only once, at the end. */

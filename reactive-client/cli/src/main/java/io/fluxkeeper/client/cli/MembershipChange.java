@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.EnsembleMembers;
+import io.fluxkeeper.core.protocol.Referral;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Member;
 import java.util.List;
@@ -64,5 +65,32 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
                 .toList();
         return Stream.concat(changes.keySet().stream(), removed().stream())
                 .anyMatch(id -> removes(id) == wanted.contains(id));
+    }
+
+    /**
+     * Whether the change would only store the first member list, which overrides {@code --ensemble} for good. A sole member still
+     * stores it, because that makes an unsafe recovery final.
+     */
+    boolean isNeedless() {
+        return !all
+                && unknown().size() == changes.size()
+                && before.version() == null
+                && before.members().size() > 1;
+    }
+
+    /**
+     * Whether a removed peer's status shows that the whole change is complete. All voters change in one step, but an observer leaves
+     * before that. Peers of earlier releases, which give no referral, advise a stop too early.
+     */
+    boolean isConfirmedBy(ServerReply.Status status) {
+        String note = status.note();
+        int id = status.peer().value();
+        boolean voted =
+                before.members().stream().anyMatch(member -> member.peer().value() == id && member.votes());
+        return removes(id)
+                && (voted || !all && changes.size() == 1)
+                && note != null
+                && note.contains("peer " + id + " is no longer a member: stop it")
+                && !Referral.addressesIn(note).isEmpty();
     }
 }

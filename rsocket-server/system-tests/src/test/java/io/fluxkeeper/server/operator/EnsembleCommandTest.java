@@ -3,8 +3,10 @@ package io.fluxkeeper.server.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.TestPorts;
+import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.time.Duration;
 import java.util.Comparator;
@@ -116,6 +118,35 @@ class EnsembleCommandTest {
     }
 
     @Test
+    void aRemovedPeerConfirmsTheChangeIfNoMemberAdmitsTheCommand() {
+        EmbeddedEnsemble closed = EmbeddedEnsemble.start(3, peer -> peer.set(ConfigKey.REQUIRED, "user"))
+                .block(SOON);
+        try {
+            closed.ready().block(SOON);
+            PeerId leader = closed.leader().orElseThrow();
+            PeerId follower = new PeerId(leader.value() % 3 + 1);
+            assertThat(runAt(closed, leader, "ensemble", "9=none").code()).isZero();
+            assertThat(runAt(closed, leader, "get", MemberList.PATH).err()).contains("NO_NODE");
+
+            Run run = runAt(closed, follower, "ensemble", follower + "=none");
+
+            assertThat(run.code()).as(run.err()).isZero();
+            assertThat(run.out()).contains("Peers that can be stopped: " + follower);
+        } finally {
+            closed.close().block(SOON);
+        }
+    }
+
+    private static Run runAt(EmbeddedEnsemble peers, PeerId peer, String command, String argument) {
+        return new CommandLines(peers.addresses().get(peer.value() - 1).toString())
+                .run(
+                        "--token-file",
+                        peers.dataDirectory(peer).resolve("operator.token").toString(),
+                        command,
+                        argument);
+    }
+
+    @Test
     void aPeerIsRemovedThroughItselfWithItsOwnToken() {
         EmbeddedEnsemble shrinking = EmbeddedEnsemble.start(4).block(SOON);
         try {
@@ -130,11 +161,7 @@ class EnsembleCommandTest {
             int observer = order.get(0).value();
             all.run("ensemble", observer + "=" + row(all.run("ensemble"), observer)[1] + ":observer");
             for (PeerId peer : order) {
-                String token =
-                        shrinking.dataDirectory(peer).resolve("operator.token").toString();
-                Run run = new CommandLines(
-                                shrinking.addresses().get(peer.value() - 1).toString())
-                        .run("--token-file", token, "ensemble", peer + "=none");
+                Run run = runAt(shrinking, peer, "ensemble", peer + "=none");
 
                 assertThat(run.code()).as(run.err()).isZero();
                 assertThat(run.out()).contains("Peers that can be stopped: " + peer);
