@@ -1,7 +1,6 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.cli.job.JobSupervisor;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
@@ -159,25 +158,27 @@ abstract class HoldingCommand extends ServiceCommand {
     }
 
     /**
-     * Tries to create the lock's znode if it is missing. Emits the error message if the tree is full or a quota is
+     * Tries the lock once if it has no contenders. Emits the error message if the tree is full or a quota is
      * exceeded, and otherwise completes empty. The lock recipe retries these two errors silently, so without this check
      * the user would assume that another client holds the lock.
      */
     private Mono<String> capacityError(FluxkeeperClient client) {
         return client.raw()
                 .exists(path.value())
+                .filter(stat -> stat.numChildren() > 0)
                 .hasElement()
-                .flatMap(exists -> exists ? Mono.empty() : client.raw().createWithParents(path.value(), null))
+                .filter(contended -> !contended)
+                .flatMapMany(free ->
+                        DistributedLock.of(lock().waitAtMost(Duration.ZERO)).using(client, fence -> Mono.empty()))
                 .then(Mono.<String>empty())
                 .onErrorResume(
-                        FluxkeeperException.class,
                         failure -> isCapacityError(failure) ? Mono.justOrEmpty(failure.getMessage()) : Mono.empty());
     }
 
     /**
      * Whether the tree is full or a quota is exceeded. The lock recipe reports or retries all other failures itself.
      */
-    private static boolean isCapacityError(FluxkeeperException failure) {
+    private static boolean isCapacityError(Throwable failure) {
         return failure instanceof RefusedException refused
                 && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);
     }

@@ -117,14 +117,14 @@ class LockCommandTest {
         }
     }
 
-    @Test
-    void lockBlockedByAQuotaReportsItAndWaits() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"lock, /full/lock", "lead, /full"})
+    void lockBlockedByAQuotaReportsItAndWaits(String command, String path) throws Exception {
         assertThat(run("create", "/full")).isZero();
         await().atMost(SOON).until(() -> run("quota", "--znodes", "1", "/full") == 0);
         said.reset();
 
-        CompletableFuture<Integer> waiting =
-                CompletableFuture.supplyAsync(() -> run("lock", "/full/lock", "--", "true"));
+        CompletableFuture<Integer> waiting = CompletableFuture.supplyAsync(() -> run(command, path, "--", "true"));
 
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(said.toString(UTF_8)).contains("QUOTA_EXCEEDED"));
