@@ -2,9 +2,13 @@ package io.fluxkeeper.client.support;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscriber;
+import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Hooks;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 
 /**
  * Frees a resource that its subscriber never receives. If Reactor's {@code timeout} fires while a value is on its way, the
@@ -33,6 +37,50 @@ public final class Handover {
             subscriber.onNext(resource);
         } finally {
             CURRENT.set(outer);
+        }
+    }
+
+    /** Runs {@code free} if the subscriber drops the resource or cancels, unless it cancels in order to accept the resource. */
+    public static <T> Mono<T> freeOnCancel(Mono<T> resource, Runnable free) {
+        return new Mono<>() {
+            @Override
+            public void subscribe(CoreSubscriber<? super T> actual) {
+                resource.doOnCancel(() -> {
+                            Emission emission = CURRENT.get();
+                            if (emission == null || emission.free != free) {
+                                free.run();
+                            }
+                        })
+                        .hide()
+                        .subscribe(new Emitter<T>(actual, free));
+            }
+        };
+    }
+
+    private record Emitter<T>(CoreSubscriber<? super T> actual, Runnable free) implements CoreSubscriber<T> {
+        @Override
+        public Context currentContext() {
+            return actual.currentContext();
+        }
+
+        @Override
+        public void onSubscribe(Subscription subscription) {
+            actual.onSubscribe(subscription);
+        }
+
+        @Override
+        public void onNext(T resource) {
+            emit(actual, resource, free);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            actual.onError(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            actual.onComplete();
         }
     }
 

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
@@ -16,14 +17,14 @@ import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WriteBarrier;
 import io.fluxkeeper.client.support.Closing;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.Handover;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +57,7 @@ public final class Membership implements AutoCloseable {
     /** The latest session; null before the first. */
     private volatile @Nullable SessionId session;
 
-    /** The client, bound to the session that owns the znode; null until the znode is created. */
+    /** The client, bound to the session that owns the znode; null while this member has no znode. */
     private volatile @Nullable FluxkeeperClient owningSession;
 
     private record AcceptedData(byte @Nullable [] data) {}
@@ -71,8 +72,8 @@ public final class Membership implements AutoCloseable {
         return Mono.defer(() -> {
             Membership membership = new Membership(client, path, data);
             membership.start();
-            return FatalErrors.guard(membership.joined.asMono())
-                    .doOnCancel(() -> membership.leave().subscribe());
+            return FatalErrors.guard(Handover.freeOnCancel(
+                    membership.joined.asMono(), () -> OwnZnodes.inBackground(membership.leave())));
         });
     }
 
@@ -83,7 +84,8 @@ public final class Membership implements AutoCloseable {
 
     /**
      * Replaces the member's data. The new data is also used when the member rejoins in a later session. Completes when
-     * the data is visible, or immediately if the client is between sessions.
+     * the data is visible, or immediately while the member has no znode. If the service rejects the data, the member
+     * keeps its previous data.
      *
      * @param changed must not be modified afterwards
      */
@@ -93,7 +95,7 @@ public final class Membership implements AutoCloseable {
             // Read owningSession only after setting data. If owningSession is null, the znode does not exist yet, and
             // create() will send the new data.
             FluxkeeperClient where = owningSession;
-            return where == null ? Mono.empty() : publish(where, changed);
+            return where == null || leaving.get() ? Mono.empty() : publish(where, changed);
         });
     }
 
@@ -157,7 +159,9 @@ public final class Membership implements AutoCloseable {
     private Mono<Void> maintain(FluxkeeperClient sessionClient, SessionId id) {
         return Directories.ensure(sessionClient, parent())
                 .then(Mono.defer(() -> create(sessionClient, id)))
+                .doOnNext(created -> joined.tryEmitValue(this))
                 .flatMap(created -> awaitDeletion(sessionClient, created))
+                .doOnSuccess(deleted -> owningSession = null)
                 .repeat()
                 .then()
                 .retryWhen(RetryPolicy.of("registering the group member " + path))
@@ -169,76 +173,80 @@ public final class Membership implements AutoCloseable {
         return parent == null ? ZnodePath.ROOT : parent;
     }
 
-    /** Creates the znode with the latest data and emits the zxid of its creation. */
+    /**
+     * Creates the znode and emits a zxid at which it exists. Data that was set while the member had no znode is first
+     * checked here, and must not keep the member out of the group.
+     */
     private Mono<Zxid> create(FluxkeeperClient sessionClient, SessionId id) {
-        return Mono.defer(() -> {
-                    byte[] sentData = data;
-                    return sessionClient
-                            .raw()
-                            .create(path.value(), sentData, CreateMode.EPHEMERAL)
-                            .map(ServerReply.Created::zxid)
-                            .flatMap(created -> {
-                                lastAccepted = new AcceptedData(sentData);
-                                owningSession = sessionClient;
-                                return (sentData == data ? Mono.<Void>empty() : publish(sessionClient, data))
-                                        .thenReturn(created);
-                            });
+        return createWith(sessionClient, data)
+                .onErrorResume(Membership::isRejection, rejection -> {
+                    AcceptedData before = lastAccepted;
+                    return before == null || before.data() == data
+                            ? Mono.error(rejection)
+                            : createWith(sessionClient, before.data());
                 })
-                .doOnNext(created -> joined.tryEmitValue(this))
-                .onErrorResume(NodeExistsException.class, existing -> replace(sessionClient, id))
-                .onErrorResume(
-                        BadRequestException.class,
-                        rejection -> revertData(rejection) ? create(sessionClient, id) : Mono.error(rejection));
+                .onErrorResume(NodeExistsException.class, existing -> adoptOrWait(sessionClient, id));
     }
 
-    /**
-     * Restores the last data that the service accepted, after the service has rejected newer data. Data set while the
-     * client had no session is first checked when the znode is recreated, and may then turn out to be too large.
-     *
-     * @return whether there is earlier data to fall back to
-     */
-    private boolean revertData(BadRequestException rejection) {
-        AcceptedData before = lastAccepted;
-        if (before == null || before.data() == data) {
-            return false;
-        }
-        LOG.warn(
-                "group member {} keeps its previous data because the update was rejected: {}",
-                path,
-                rejection.getMessage());
-        data = before.data();
-        return true;
-    }
-
-    /**
-     * Handles a member znode that already exists. If another session owns the znode, waits for its deletion. If this
-     * session owns it, the response to an earlier create was lost, so the znode is deleted and recreated.
-     */
-    private Mono<Zxid> replace(FluxkeeperClient sessionClient, SessionId id) {
+    private Mono<Zxid> createWith(FluxkeeperClient sessionClient, byte @Nullable [] initial) {
         return sessionClient
                 .raw()
-                .existence(path.value(), Freshness.local())
+                .create(path.value(), initial, CreateMode.EPHEMERAL)
+                .flatMap(created -> adopt(sessionClient, initial).thenReturn(created.zxid()));
+    }
+
+    /** Makes the session's znode this member's, and brings its data up to date. */
+    private Mono<Void> adopt(FluxkeeperClient sessionClient, byte @Nullable [] stored) {
+        lastAccepted = new AcceptedData(stored);
+        owningSession = sessionClient;
+        return Arrays.equals(stored, data)
+                ? Mono.empty()
+                : publish(sessionClient, data).onErrorComplete(Membership::isRejection);
+    }
+
+    private static boolean isRejection(Throwable failure) {
+        return failure instanceof BadRequestException
+                || failure instanceof RefusedException
+                        && !(failure instanceof NoNodeException || failure instanceof NodeExistsException);
+    }
+
+    /** Restores the last data that the service accepted, unless a later update has replaced the rejected data. */
+    private void revertData(byte @Nullable [] rejected, Throwable rejection) {
+        AcceptedData before = lastAccepted;
+        if (before != null && rejected == data) {
+            LOG.warn(
+                    "group member {} keeps its previous data because the update was rejected: {}",
+                    path,
+                    rejection.getMessage());
+            data = before.data();
+        }
+    }
+
+    /**
+     * Handles a member znode that already exists. If another session owns the znode, waits for its deletion. This session
+     * owns it if the response to an earlier create was lost, or if the application has joined twice.
+     */
+    private Mono<Zxid> adoptOrWait(FluxkeeperClient sessionClient, SessionId id) {
+        return sessionClient
+                .raw()
+                .get(path.value(), Freshness.local())
+                .onErrorComplete(NoNodeException.class)
                 .flatMap(existing -> {
-                    Stat stat = existing.stat();
-                    if (stat == null) {
-                        return Mono.empty();
+                    SessionId owner = existing.stat().ephemeralOwner();
+                    if (owner.equals(id)) {
+                        return adopt(sessionClient, existing.data()).thenReturn(existing.zxid());
                     }
-                    if (stat.ephemeralOwner().equals(SessionId.NONE)) {
+                    if (owner.equals(SessionId.NONE)) {
                         return Mono.error(new BadRequestException(
                                 ErrorCode.BAD_ARGUMENTS,
                                 "the member name " + path
                                         + " is taken by a persistent znode; delete it or use another name",
                                 null));
                     }
-                    return stat.ephemeralOwner().equals(id)
-                            ? sessionClient
-                                    .raw()
-                                    .delete(path.value())
-                                    .onErrorComplete(NoNodeException.class)
-                                    .then()
-                            : awaitDeletion(sessionClient, existing.zxid());
+                    LOG.warn("group member {} is waiting for its name, which session {} still uses", path, owner);
+                    return awaitDeletion(sessionClient, existing.zxid()).then(Mono.empty());
                 })
-                .then(Mono.defer(() -> create(sessionClient, id)));
+                .switchIfEmpty(Mono.defer(() -> create(sessionClient, id)));
     }
 
     /** Completes when the member's znode is deleted, or when the watch may have missed its deletion. */
@@ -255,7 +263,7 @@ public final class Membership implements AutoCloseable {
                 .raw()
                 .set(path.value(), newData)
                 .doOnNext(set -> lastAccepted = new AcceptedData(newData))
-                .doOnError(BadRequestException.class, this::revertData)
+                .doOnError(Membership::isRejection, rejection -> revertData(newData, rejection))
                 .then()
                 .onErrorComplete(gone -> gone instanceof NoNodeException || gone instanceof SessionExpiredException);
     }

@@ -9,7 +9,9 @@ import io.fluxkeeper.client.recipe.support.Arguments;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,11 +66,20 @@ public final class ServiceDirectory {
 
     /** Streams the instances of a service: the current list, then every change. Unparsable znodes are skipped. */
     public Flux<List<ServiceInstance>> instances(FluxkeeperClient client, String service) {
-        return Flux.defer(() -> Group.of(pathOf(service)).members(client))
-                .map(members -> members.stream()
-                        .map(member -> instanceOf(service, member))
-                        .filter(Objects::nonNull)
-                        .toList());
+        // Parsing every instance after each change would stall the event loop in a large service. A member keeps its
+        // data array until
+        // it changes, and arrays are compared by identity.
+        return Flux.defer(() -> {
+            Map<Object, Optional<ServiceInstance>> parsed = new WeakHashMap<>();
+            return Group.of(pathOf(service))
+                    .members(client)
+                    .map(members -> members.stream()
+                            .map(member -> parsed.computeIfAbsent(
+                                    member.data(), data -> Optional.ofNullable(instanceOf(service, member))))
+                            .filter(Optional::isPresent)
+                            .map(Optional::get)
+                            .toList());
+        });
     }
 
     /** Returns a load balancer over the instances of a service. Dispose of it when done. */
