@@ -64,6 +64,14 @@ class DiscoveryTest {
     }
 
     @Test
+    void anEmptyHostCountsAsUnset() {
+        assertThat(stage.start("fluxkeeper.discovery.instance-host=")
+                        .getBean(Registration.class)
+                        .getHost())
+                .isEqualTo("127.0.0.1");
+    }
+
+    @Test
     void anInstanceOutOfServiceOrStoppedGetsNoCalls() {
         ConfigurableApplicationContext shop = stage.start("fluxkeeper.discovery.instance-port=8080");
         DiscoveryClient caller = stage.start().getBean(DiscoveryClient.class);

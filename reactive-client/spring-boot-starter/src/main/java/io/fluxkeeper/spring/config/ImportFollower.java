@@ -1,8 +1,10 @@
 package io.fluxkeeper.spring.config;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -10,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.PropertySource;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -59,6 +62,19 @@ final class ImportFollower implements SmartLifecycle {
                     .subscribe(this::apply));
         }
         following = all;
+        for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
+            if (source.getName().startsWith(ImportedPath.SCHEME)
+                    && !(source instanceof ZnodePropertySource)
+                    && refresh) {
+                rebinder.importFailed(source.getName());
+                LOG.warn(
+                        "Cannot follow changes of {}, because another library has replaced it with a {}."
+                                + " Configure that library to skip {}",
+                        source.getName(),
+                        source.getClass().getName(),
+                        ZnodePropertySource.class.getName());
+            }
+        }
     }
 
     private Flux<ZnodePropertySource> wantedVersions(ZnodePropertySource source) {
@@ -68,7 +84,7 @@ final class ImportFollower implements SmartLifecycle {
                             rebinder.importFailed(source.getName());
                             LOG.warn("Keeping the current values of {}: {}", source.getName(), unusable.getMessage());
                         }))
-                .doOnNext(read -> rebinder.importRead(source.getName()))
+                .doOnNext(this::report)
                 .doOnError(failed -> rebinder.importFailed(source.getName()))
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, PAUSE_MIN)
                         .maxBackoff(PAUSE_MAX)
@@ -83,6 +99,20 @@ final class ImportFollower implements SmartLifecycle {
         return source.isRead() ? Flux.empty() : versions.take(1);
     }
 
+    private void report(ZnodePropertySource read) {
+        List<ZnodePath> kept = read.texts().kept();
+        if (kept.isEmpty()) {
+            rebinder.importRead(read.getName());
+        } else {
+            rebinder.importFailed(read.getName());
+            LOG.warn(
+                    "Keeping the current values of unreadable or invalid znodes in {}: {} ({} in total)",
+                    read.getName(),
+                    kept.get(0),
+                    kept.size());
+        }
+    }
+
     private synchronized void apply(ZnodePropertySource next) {
         Set<String> keys = next.changedSince(Objects.requireNonNull(latest.put(next.getName(), next)));
         context.getEnvironment().getPropertySources().replace(next.getName(), next);
@@ -94,7 +124,7 @@ final class ImportFollower implements SmartLifecycle {
             context.getBeanProvider(CloudDecryption.class).ifAvailable(CloudDecryption::update);
             rebinder.rebind();
             context.publishEvent(new ConfigurationChangedEvent(keys));
-        } catch (RuntimeException failed) {
+        } catch (Throwable failed) { // even a listener's Error must not end the updates
             LOG.error("Failed to apply a change of the configuration properties {}", keys, failed);
         }
     }
@@ -113,6 +143,7 @@ final class ImportFollower implements SmartLifecycle {
                     .getPropertySources()
                     .replace(source.getName(), latest.getOrDefault(source.getName(), source));
         }
+        context.getBeanProvider(CloudDecryption.class).ifAvailable(CloudDecryption::update);
         rebinder.rebind();
     }
 

@@ -23,6 +23,7 @@ final class PropertyLayout {
     private static final Pattern SINGLE_LINE = Pattern.compile("([^\\r\\n]*+)\\r?\\n");
     private static final Pattern FIRST_ELEMENT = Pattern.compile("\\[0].*");
     private static final Pattern INDEX_OR_END = Pattern.compile("\\[\\d+]|$");
+    private static final Pattern CONTENT = Pattern.compile("(?m)^[^#!\\w\\n]*+\\w");
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private PropertyLayout() {}
@@ -37,7 +38,7 @@ final class PropertyLayout {
         Map<String, Object> properties = new LinkedHashMap<>();
         Map<String, Object> values = new LinkedHashMap<>();
         texts.forEach((znode, data) -> {
-            String text = data.startsWith(BYTE_ORDER_MARK) ? data.substring(1) : data;
+            String text = withoutMark(data);
             String name = znode.equals(top) ? "" : znode.value().substring(nameStart);
             Format format = name.isEmpty() ? formatOfTop(imported, text) : formatOfChild(imported.settings, name);
             if (format != null) {
@@ -51,6 +52,17 @@ final class PropertyLayout {
         });
         override(properties, values);
         return properties;
+    }
+
+    /** Whether the imported znode held a document, and now has other text than comments that would be ignored. */
+    static boolean isNoLongerADocument(ImportedPath imported, String before, String now) {
+        return formatOfTop(imported, withoutMark(before)) != null
+                && formatOfTop(imported, withoutMark(now)) == null
+                && CONTENT.matcher(now).find();
+    }
+
+    private static String withoutMark(String data) {
+        return data.startsWith(BYTE_ORDER_MARK) ? data.substring(1) : data;
     }
 
     private static @Nullable Format formatOfTop(ImportedPath imported, String text) {

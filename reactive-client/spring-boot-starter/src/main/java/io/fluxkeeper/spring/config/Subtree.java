@@ -2,6 +2,7 @@ package io.fluxkeeper.spring.config;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -34,11 +35,13 @@ final class Subtree {
 
     private boolean complete;
 
+    record Snapshot(Zxid zxid, Map<ZnodePath, String> texts) {}
+
     private Subtree(ZnodePath path) {
         this.path = path;
     }
 
-    static Flux<Map<ZnodePath, String>> snapshots(FluxkeeperClient client, ZnodePath path) {
+    static Flux<Snapshot> snapshots(FluxkeeperClient client, ZnodePath path) {
         return Flux.defer(() -> client.observe(path.value()).mapNotNull(new Subtree(path)::after))
                 .onBackpressureLatest();
     }
@@ -47,7 +50,7 @@ final class Subtree {
      * Applies the event and returns a snapshot of the subtree. Returns null if the local copy is not consistent yet,
      * because the full state is still arriving or the transaction has more events.
      */
-    private @Nullable Map<ZnodePath, String> after(TreeEvent event) {
+    private @Nullable Snapshot after(TreeEvent event) {
         if (event instanceof TreeEvent.OfZnode znode) {
             apply(znode);
         } else if (event instanceof TreeEvent.Reset) {
@@ -59,7 +62,7 @@ final class Subtree {
         }
         boolean settled = event instanceof TreeEvent.Exact
                 || ChangePosition.after(event.zxid()).equals(event.position());
-        return complete && settled ? snapshot() : null;
+        return complete && settled ? new Snapshot(event.zxid(), snapshot()) : null;
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -31,21 +32,24 @@ public final class ZnodePropertySource extends MapPropertySource {
 
     private final ImportedPath imported;
     private final Found found;
+    private final ImportTexts texts;
     private final boolean stale;
 
-    private ZnodePropertySource(ImportedPath imported, Found found, Map<String, Object> properties) {
-        this(imported, found, properties, false);
+    private ZnodePropertySource(ImportedPath imported, Found found) {
+        this(imported, found, ImportTexts.NONE, Map.of(), false);
     }
 
-    private ZnodePropertySource(ImportedPath imported, Found found, Map<String, Object> properties, boolean stale) {
+    private ZnodePropertySource(
+            ImportedPath imported, Found found, ImportTexts texts, Map<String, Object> properties, boolean stale) {
         super(imported.toString(), Collections.unmodifiableMap(properties));
         this.imported = imported;
         this.found = found;
+        this.texts = texts;
         this.stale = stale;
     }
 
     static ZnodePropertySource unread(ImportedPath imported) {
-        return new ZnodePropertySource(imported, Found.NOT_YET, Map.of());
+        return new ZnodePropertySource(imported, Found.NOT_YET);
     }
 
     /** Returns the environment's imports, highest precedence first. */
@@ -62,11 +66,12 @@ public final class ZnodePropertySource extends MapPropertySource {
      * is invalid.
      */
     public Flux<ZnodePropertySource> versions(FluxkeeperClient client) {
-        return versions(client, Mono::error);
+        return Flux.defer(() -> versions(client, Mono::error));
     }
 
     /**
-     * Like {@link #versions(FluxkeeperClient)}, but lets the caller recover from an unusable version.
+     * Like {@link #versions(FluxkeeperClient)}, but lets the caller recover from an unusable version. A retry continues
+     * from the last version.
      *
      * @param onUnusable supplies the substitute for a version that is unreadable or invalid
      */
@@ -74,8 +79,14 @@ public final class ZnodePropertySource extends MapPropertySource {
             FluxkeeperClient client, Function<Throwable, Mono<ZnodePropertySource>> onUnusable) {
         ZnodePath top = Objects.requireNonNullElse(imported.root, client.root()).resolve(imported.path);
         FluxkeeperClient absolute = client.withoutRoot();
+        AtomicReference<ImportTexts> last = new AtomicReference<>(texts);
         return Subtree.snapshots(absolute, top)
-                .concatMap(texts -> (texts.isEmpty() ? confirmMissing(absolute, top) : parse(top, texts))
+                .concatMap(snapshot -> (snapshot.texts().isEmpty()
+                                ? confirmMissing(absolute, top)
+                                : Objects.requireNonNull(last.get())
+                                        .next(absolute, imported, top, snapshot)
+                                        .flatMap(next -> parse(top, next)))
+                        .doOnNext(version -> last.set(version.texts))
                         .onErrorResume(
                                 failed -> failed instanceof SetupException || failed instanceof RefusedException,
                                 onUnusable));
@@ -90,13 +101,17 @@ public final class ZnodePropertySource extends MapPropertySource {
         return client.raw()
                 .get(top.value())
                 .then(Mono.<ZnodePropertySource>empty())
-                .onErrorReturn(NoNodeException.class, new ZnodePropertySource(imported, Found.NOTHING, Map.of()));
+                .onErrorReturn(NoNodeException.class, new ZnodePropertySource(imported, Found.NOTHING));
     }
 
-    private Mono<ZnodePropertySource> parse(ZnodePath top, Map<ZnodePath, String> texts) {
-        return Mono.fromSupplier(() ->
-                        new ZnodePropertySource(imported, Found.ZNODES, PropertyLayout.read(imported, top, texts)))
+    private Mono<ZnodePropertySource> parse(ZnodePath top, ImportTexts next) {
+        return Mono.fromSupplier(() -> new ZnodePropertySource(
+                        imported, Found.ZNODES, next, PropertyLayout.read(imported, top, next.byPath()), false))
                 .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    ImportTexts texts() {
+        return texts;
     }
 
     ImportedPath imported() {
@@ -114,7 +129,7 @@ public final class ZnodePropertySource extends MapPropertySource {
     }
 
     ZnodePropertySource asStale() {
-        return new ZnodePropertySource(imported, found, source, true);
+        return new ZnodePropertySource(imported, found, texts, source, true);
     }
 
     boolean isMissing() {

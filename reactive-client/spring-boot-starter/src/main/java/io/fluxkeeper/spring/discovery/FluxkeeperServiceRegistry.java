@@ -1,8 +1,11 @@
 package io.fluxkeeper.spring.discovery;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Membership;
+import io.fluxkeeper.client.recipe.support.OwnZnodes;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +65,14 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
 
     @Override
     public void close() {
-        Flux.fromIterable(entries.keySet()).flatMap(this::remove).blockLast();
+        Flux.fromIterable(entries.keySet())
+                .flatMap(path -> remove(path)
+                        .doOnError(failed -> LOG.warn(
+                                "Service instance {} stays registered until its session ends: {}",
+                                path,
+                                failed.getMessage()))
+                        .onErrorComplete())
+                .blockLast();
     }
 
     /** Deregisters all instances before the web server starts to refuse requests, long before beans are destroyed. */
@@ -119,18 +129,28 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         private final Registration registration;
         private final ZnodePath path;
         private final Instant registered = Instant.now();
-        private final Sinks.One<Membership> joined = Sinks.one();
         private final Disposable joining;
         private volatile String status;
+        private volatile byte[] json;
+
+        /** The current membership, or the next one while the instance is not registered. */
+        private volatile Sinks.One<Membership> joined = Sinks.one();
 
         Entry(Registration registration, ZnodePath path) {
             this.registration = registration;
             this.path = path;
             status = registration.getMetadata().getOrDefault(InstanceLayout.STATUS, InstanceLayout.UP);
-            joining = Group.of(Objects.requireNonNull(path.parent()).value())
-                    .join(client, path.name(), json())
+            Group service = Group.of(Objects.requireNonNull(path.parent()).value());
+            json = InstanceLayout.write(registration, path.name(), status, registered);
+            joining = Mono.defer(() -> service.join(client, path.name(), json))
+                    .doOnNext(this::onJoined)
+                    .flatMap(membership -> membership
+                            .over()
+                            .onErrorComplete(OwnZnodes::isSessionOver)
+                            .doOnError(lost -> joined = Sinks.one()))
+                    .retryWhen(RetryPolicy.untilPermitted("the registration of " + path))
                     .subscribe(
-                            this::onJoined,
+                            null,
                             failed -> LOG.error(
                                     "Service instance {} cannot be registered: {}", path, failed.getMessage()));
         }
@@ -143,21 +163,24 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
             }
         }
 
-        private byte[] json() {
-            return InstanceLayout.write(registration, path.name(), status, registered);
+        private void setStatus(String next) {
+            json = InstanceLayout.write(registration, path.name(), next, registered);
+            status = next;
         }
 
         Mono<Void> change(String next) {
             return joined.asMono().flatMap(membership -> {
-                status = next;
-                return membership.update(json());
+                String before = status;
+                setStatus(next);
+                return membership.update(json).doOnError(RefusedException.class, rejected -> setStatus(before));
             });
         }
 
         Mono<Void> leave() {
-            joined.tryEmitEmpty();
+            Sinks.One<Membership> last = joined;
+            last.tryEmitEmpty();
             joining.dispose();
-            return joined.asMono().flatMap(Membership::leave);
+            return last.asMono().flatMap(Membership::leave);
         }
     }
 }

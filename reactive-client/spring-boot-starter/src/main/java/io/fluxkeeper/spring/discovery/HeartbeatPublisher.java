@@ -49,7 +49,7 @@ final class HeartbeatPublisher implements SmartLifecycle {
     private void publish() {
         try {
             events.publishEvent(new HeartbeatEvent(this, count.incrementAndGet()));
-        } catch (RuntimeException failed) {
+        } catch (Throwable failed) { // even an Error must not end the heartbeats
             LOG.error("A listener failed to handle the HeartbeatEvent for a service change", failed);
         }
     }

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -42,12 +43,14 @@ final class LocalRegistration implements Registration {
 
     @Override
     public String getHost() {
-        return Objects.requireNonNullElseGet(properties.instanceHost(), () -> {
-            String bound = environment.getProperty("server.address", "");
-            return ANY_ADDRESS.contains(bound)
-                    ? environment.getRequiredProperty("spring.cloud.client.ip-address")
-                    : bound;
-        });
+        return Optional.ofNullable(properties.instanceHost())
+                .filter(host -> !host.isBlank())
+                .orElseGet(() -> {
+                    String bound = environment.getProperty("server.address", "");
+                    return ANY_ADDRESS.contains(bound)
+                            ? environment.getRequiredProperty("spring.cloud.client.ip-address")
+                            : bound;
+                });
     }
 
     /**

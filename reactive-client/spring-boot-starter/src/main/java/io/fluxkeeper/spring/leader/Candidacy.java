@@ -3,6 +3,7 @@ package io.fluxkeeper.spring.leader;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.leader.Term;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
@@ -56,6 +57,7 @@ final class Candidacy {
                                 () -> begin(term, Objects.requireNonNull(WorkScope.of(context))),
                                 leaderTask -> Mono.never(),
                                 this::end)))
+                .retryWhen(RetryPolicy.untilPermitted("the candidacy in the election " + path))
                 .subscribe(
                         null,
                         failed -> LOG.error(

@@ -22,6 +22,8 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
@@ -122,7 +124,23 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
                     what + ", because the method is skipped on non-leaders and would have no value to return",
                     "Change the method's return type to void, Mono, Flux or Publisher.");
         }
+        if (isLifecycleMethod(method)) {
+            LOG.warn(
+                    "{}, because Spring calls lifecycle methods without the proxy. The method runs on every instance."
+                            + " Listen for LeadershipChangedEvent instead",
+                    what);
+        }
         leadership.get().ifPresent(all -> all.join(electionOf(method)));
+    }
+
+    private static boolean isLifecycleMethod(Method method) {
+        Class<?> type = method.getDeclaringClass();
+        return AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PostConstruct")
+                || AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy")
+                || InitializingBean.class.isAssignableFrom(type)
+                        && method.getName().equals("afterPropertiesSet")
+                || DisposableBean.class.isAssignableFrom(type)
+                        && method.getName().equals("destroy");
     }
 
     private String electionOf(Method method) {

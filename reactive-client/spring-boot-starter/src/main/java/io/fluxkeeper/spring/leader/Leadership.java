@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +49,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final Disposable.Composite keptForExecutors = Disposables.composite();
 
     private volatile boolean running;
-    private boolean closing;
+    private volatile boolean closing;
 
     /**
      * @param path the parent znode of the elections; null if neither a path nor an application name is configured
@@ -195,6 +197,18 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         Flux.fromIterable(candidacies.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))
                 .blockLast();
+        if (closing && !announcer.isDisposed()) {
+            awaitListeners();
+        }
+    }
+
+    /** Lets the listeners handle the loss of leadership before Spring destroys their beans. */
+    private void awaitListeners() {
+        CompletableFuture<Boolean> handled = CompletableFuture.supplyAsync(() -> true, announcer::schedule);
+        if (!handled.completeOnTimeout(false, shutdownTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join()) {
+            LOG.warn("A listener for LeadershipChangedEvent is still running after fluxkeeper.shutdown-timeout");
+        }
     }
 
     @Override

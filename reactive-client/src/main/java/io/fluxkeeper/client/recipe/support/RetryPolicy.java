@@ -121,8 +121,7 @@ public final class RetryPolicy {
                 .filter(Permissions::isDenied)
                 .doBeforeRetry(again -> {
                     if (again.totalRetriesInARow() == 0) {
-                        LOG.warn(
-                                "{} is not updated until access is granted: {}", what, String.valueOf(again.failure()));
+                        LOG.warn("{} is suspended until access is granted: {}", what, String.valueOf(again.failure()));
                     }
                 });
     }
