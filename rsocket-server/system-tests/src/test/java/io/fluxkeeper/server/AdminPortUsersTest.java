@@ -173,4 +173,20 @@ class AdminPortUsersTest {
                 .contains("there is no user brt")
                 .doesNotContain("anna");
     }
+
+    @Test
+    void anAclThatCannotWorkGetsAWarning() {
+        CommandLines commands = new CommandLines(server.clientAddress().toString());
+        String token = "--token-file=" + directory.resolve("operator.token");
+        String good = "digest:super:D/InIHSb7yEEbrWz8b9l71RjZJU=:r,x509:CN=a,O=b:r";
+
+        assertThat(commands.run(token, "create", "--acl", good, "/doubt").err()).doesNotContain("warning");
+        assertThat(commands.run(token, "setacl", "/doubt", "digest:anna:secret:r,x509:CN=a, O=b:r,x509:carl:r")
+                        .err())
+                .contains("digest:anna", "written as CN=a,O=b", "carl is not")
+                .doesNotContain("secret");
+        commands.run(token, "settings", "enforceAcls=0");
+        assertThat(commands.run(token, "setacl", "/doubt", good).err()).contains("does not enforce ACLs");
+        commands.run(token, "settings", "enforceAcls=1");
+    }
 }

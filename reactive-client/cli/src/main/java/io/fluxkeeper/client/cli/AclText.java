@@ -2,8 +2,6 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclFormat;
-import io.fluxkeeper.core.znode.Identity;
-import io.fluxkeeper.core.znode.Users;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -16,22 +14,6 @@ record AclText(List<Acl> acl) {
     /** Returns the ACL, or null if it is the open ACL. */
     @Nullable List<Acl> unlessOpen() {
         return acl.equals(List.of(Acl.OPEN)) ? null : acl;
-    }
-
-    /** Warns of entries that match nobody, as far as the caller may see the users. The user may yet be added. */
-    void warnOfUnknownUsers(BlockingClient service, Console console) throws InterruptedException {
-        for (Acl entry : acl) {
-            Identity who = entry.identity();
-            if (who.scheme().equals(Users.SCHEME)
-                    && !service.await(service.forWrites()
-                            .withoutRoot()
-                            .raw()
-                            .exists(Users.pathOf(who.id()))
-                            .hasElement()
-                            .onErrorReturn(true))) {
-                console.printError("warning: there is no user " + who.id() + ", so that ACL entry matches nobody");
-            }
-        }
     }
 
     /** Formats an ACL; null stands for the open ACL. */

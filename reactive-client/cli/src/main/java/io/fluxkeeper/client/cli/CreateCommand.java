@@ -113,7 +113,7 @@ final class CreateCommand extends ServiceCommand {
         service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
         if (acl != null) {
-            acl.warnOfUnknownUsers(service, environment().console());
+            AclWarnings.print(acl.acl(), service, environment().console());
         }
         CreateSpec wanted = wanted().data(value);
         ServerReply.Created created;

@@ -8,8 +8,10 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.TransactionScript;
+import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -53,7 +55,15 @@ final class MultiCommand extends ServiceCommand {
             throw usageError("Missing required parameter: 'JSON', or --file FILE");
         }
         TransactionScript instructions = read(source.bytes(json, environment()));
+        List<Operation> all = Stream.of(instructions.operations(), instructions.then(), instructions.otherwise())
+                .flatMap(branch -> orNothing(branch).stream())
+                .toList();
+        checkEphemerals(all);
         service.begin(); // restart the timeout: reading the input must not count against it
+        AclWarnings.print(
+                all.stream().flatMap(MultiCommand::aclOf).toList(),
+                service,
+                environment().console());
         FluxkeeperClient client = service.forWrites();
         List<Operation> operations = instructions.operations();
         if (operations == null) {
@@ -88,21 +98,35 @@ final class MultiCommand extends ServiceCommand {
     }
 
     private TransactionScript read(byte @Nullable [] bytes) {
-        TransactionScript instructions;
         try {
-            instructions = ApiCodec.of(ApiCodec.Format.JSON).readInstructions(Objects.requireNonNull(bytes));
+            return ApiCodec.of(ApiCodec.Format.JSON).readInstructions(Objects.requireNonNull(bytes));
         } catch (MalformedRequestException malformed) {
             throw usageError("JSON: " + malformed.getMessage());
         }
-        boolean ephemeral = Stream.of(instructions.operations(), instructions.then(), instructions.otherwise())
-                .flatMap(operations -> orNothing(operations).stream())
-                .anyMatch(operation -> operation instanceof Operation.Create create
-                        && create.mode().isEphemeral());
-        if (ephemeral && !environment().outlivesCommand()) {
-            throw usageError("JSON: an ephemeral znode would be deleted when this command exits; run multi inside"
-                    + " 'fluxkeeper shell', which keeps its session open");
+    }
+
+    /** A lock is only warned of, because a script may use it to apply the other operations while the lock is free. */
+    private void checkEphemerals(List<Operation> all) {
+        if (environment().outlivesCommand()) {
+            return;
         }
-        return instructions;
+        String advice = "; run multi inside 'fluxkeeper shell', which keeps its session open";
+        if (all.stream()
+                .anyMatch(each ->
+                        each instanceof Operation.Create create && create.mode().isEphemeral())) {
+            throw usageError("JSON: an ephemeral znode would be deleted when this command exits" + advice);
+        }
+        if (all.stream()
+                .anyMatch(each -> each instanceof RecipeOperation.Lock || each instanceof RecipeOperation.Join)) {
+            environment().console().printError("warning: a lock or join lasts only until this command exits" + advice);
+        }
+    }
+
+    private static Stream<Acl> aclOf(Operation operation) {
+        List<Acl> acl = operation instanceof Operation.Create create
+                ? create.acl()
+                : operation instanceof Operation.SetAcl set ? set.acl() : null;
+        return AclText.orOpen(acl).stream();
     }
 
     private static List<Operation> orNothing(@Nullable List<Operation> operations) {
@@ -131,6 +155,9 @@ final class MultiCommand extends ServiceCommand {
         } else if (result instanceof OperationResult.Deleted deleted) {
             text = "deleted";
             line.put("op", "delete").putPrevious(deleted.previous());
+        } else if (result instanceof OperationResult.Added added) {
+            text = Long.toString(added.value());
+            line.put("op", "add").put("value", added.value());
         } else {
             text = "checked";
             line.put("op", "check");

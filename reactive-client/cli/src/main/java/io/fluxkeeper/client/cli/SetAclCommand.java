@@ -59,7 +59,7 @@ final class SetAclCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        acl.warnOfUnknownUsers(service, environment().console());
+        AclWarnings.print(acl.acl(), service, environment().console());
         if (extent.recursive) {
             return setAll(service);
         }

@@ -18,8 +18,6 @@ import picocli.CommandLine.Command;
             ""
         })
 final class WhoAmICommand extends ServiceCommand {
-    private static final String ENFORCE_ACLS = "enforceAcls";
-
     @Override
     int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
@@ -39,10 +37,8 @@ final class WhoAmICommand extends ServiceCommand {
     /** Returns a warning if ACLs are not enforced or the root is open to everyone; otherwise null. */
     private static @Nullable String openAccessWarning(FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
-        boolean enforced = service.await(client.admin().settings()).settings().stream()
-                .anyMatch(setting -> setting.name().equals(ENFORCE_ACLS) && setting.value() == 1);
-        if (!enforced) {
-            return "access is unrestricted: this ensemble does not enforce ACLs (setting " + ENFORCE_ACLS + ")";
+        if (!service.await(AclWarnings.isEnforced(client))) {
+            return AclWarnings.NOT_ENFORCED;
         }
         try {
             List<Acl> root = service.await(client.raw().acl("/")).acl();

@@ -215,6 +215,31 @@ class CommandsIT {
     }
 
     @Test
+    void multiPrintsACountersNewValue() {
+        peer.on(
+                ClientRequest.Multi.class,
+                request -> new ServerReply.MultiDone(AT, List.of(new OperationResult.Added(12))));
+        String add = "{\"operations\":[{\"op\":\"add\",\"path\":\"/n\",\"amount\":5}]}";
+
+        assertThat(run("multi", add)).isEqualTo(new CliResult(0, "12\n", ""));
+        assertThat(run("--json", "multi", add).lines())
+                .containsExactly("{\"op\":\"add\",\"value\":12,\"zxid\":\"4:17\"}");
+    }
+
+    @Test
+    void multiWarnsThatALockEndsWithTheCommand() {
+        peer.on(
+                ClientRequest.Multi.class,
+                request -> new ServerReply.MultiDone(
+                        AT, List.of(new OperationResult.Created(ZnodePath.of("/l/a"), STAT))));
+
+        CliResult result = run("multi", "{\"operations\":[{\"op\":\"lock\",\"path\":\"/l\",\"kind\":\"EXCLUSIVE\"}]}");
+
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).contains("only until this command exits");
+    }
+
+    @Test
     void multiNamesTheRejectedOperation() {
         peer.on(
                 ClientRequest.Multi.class,
