@@ -2,7 +2,7 @@
 <included>
   <statusListener class="io.fluxkeeper.server.LogTrouble"/>
   <!-- The audit log, enabled by the configuration key "audit". Lines arrive formatted, including the timestamp. -->
-  <appender name="audit" class="ch.qos.logback.core.rolling.RollingFileAppender">
+  <appender name="audit" class="io.fluxkeeper.server.process.AuditAppender">
     <file>${fluxkeeper.audit.file}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy">
       <fileNamePattern>${fluxkeeper.audit.file}.%d{yyyy-MM-dd,UTC}.%i.gz</fileNamePattern>

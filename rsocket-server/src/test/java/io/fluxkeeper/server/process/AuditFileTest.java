@@ -2,6 +2,7 @@ package io.fluxkeeper.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -94,6 +95,41 @@ class AuditFileTest {
         } finally {
             peer.detachAppender(said);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileThatLogrotateHasMovedIsOpenedAgain(boolean recreated) throws Exception {
+        Path file = directory.resolve("audit.log");
+        AuditFile.configure(new AuditTarget(true, file), directory);
+        log("first");
+
+        Path rotated = Files.move(file, directory.resolve("audit.log.1"));
+        if (recreated) {
+            Files.createFile(file);
+        }
+
+        awaitLinesIn(file);
+        assertThat(rotated).content().startsWith("first");
+    }
+
+    @Test
+    void aFileThatCouldNotBeOpenedIsTriedAgain() throws Exception {
+        Path obstacle = Files.createFile(directory.resolve("logs"));
+        Path file = obstacle.resolve("audit.log");
+        AuditFile.configure(new AuditTarget(true, file), directory);
+        log("lost");
+
+        Files.delete(obstacle);
+
+        awaitLinesIn(file);
+    }
+
+    private void awaitLinesIn(Path file) {
+        await().untilAsserted(() -> {
+            context.getLogger("io.fluxkeeper.audit").info("later");
+            assertThat(file).content().contains("later");
+        });
     }
 
     @Test
