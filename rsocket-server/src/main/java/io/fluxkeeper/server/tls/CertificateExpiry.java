@@ -4,6 +4,7 @@ import io.fluxkeeper.link.tls.ReloadingTlsContexts;
 import io.fluxkeeper.link.tls.TlsMaterial;
 import io.fluxkeeper.server.loop.PeerMeters;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +18,10 @@ final class CertificateExpiry {
 
     private final ReloadingTlsContexts tls;
     private @Nullable TlsMaterial measured;
+    private long measuredAt;
     private long caExpiry;
 
-    private CertificateExpiry(ReloadingTlsContexts tls) {
+    CertificateExpiry(ReloadingTlsContexts tls) {
         this.tls = tls;
     }
 
@@ -36,16 +38,18 @@ final class CertificateExpiry {
                 FILE,
                 prefix + "certificate");
         if (!tls.material().authorities().isEmpty()) {
-            meters.gauge(METER, DESCRIPTION, new CertificateExpiry(tls)::ofAuthorities, FILE, prefix + "ca");
+            CertificateExpiry expiry = new CertificateExpiry(tls);
+            meters.gauge(METER, DESCRIPTION, () -> expiry.ofAuthorities(Instant.now()), FILE, prefix + "ca");
         }
     }
 
-    /** Finding the issuers verifies signatures, so it is done once for each version of the files. */
-    private synchronized long ofAuthorities() {
+    /** Finding the issuers verifies signatures, so it is repeated only when the files change or a CA expires. */
+    synchronized long ofAuthorities(Instant now) {
         TlsMaterial material = tls.material();
-        if (!material.equals(measured)) {
+        if (!material.equals(measured) || (measuredAt < caExpiry && caExpiry <= now.getEpochSecond())) {
+            measuredAt = now.getEpochSecond();
             measured = material;
-            caExpiry = expiryTimes(material.authoritiesInUse())
+            caExpiry = expiryTimes(material.authoritiesInUse(now))
                     .min()
                     .orElseGet(() -> expiryTimes(material.authorities()).max().orElse(0));
         }

@@ -63,4 +63,18 @@ class CertificateExpiryTest {
         assertThat(daysLeft("certificate")).isBetween(89L, 90L);
         assertThat(daysLeft("ca")).isBetween(1L, 2L);
     }
+
+    @Test
+    void aRetiredCaStopsCountingWhenItExpiresButTheIssuerDoesNot(@TempDir Path directory) throws Exception {
+        TestCertificates certificates = new TestCertificates(directory);
+        Path bundle = certificates.of("retired", "-validity", "2", "-ext", "bc:c");
+        Path own = certificates.of("peer");
+        CertificateExpiry expiry =
+                new CertificateExpiry(new ReloadingTlsContexts(new TlsFiles(own, own, bundle), List.of()));
+        Instant retired = Instant.ofEpochSecond(expiry.ofAuthorities(Instant.now()));
+        Instant issuer = Instant.ofEpochSecond(expiry.ofAuthorities(retired.plusSeconds(1)));
+
+        assertThat(retired.until(issuer, ChronoUnit.DAYS)).isBetween(87L, 88L);
+        assertThat(expiry.ofAuthorities(issuer.plusSeconds(1))).isEqualTo(issuer.getEpochSecond());
+    }
 }
