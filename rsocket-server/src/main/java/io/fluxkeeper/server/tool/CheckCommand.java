@@ -15,6 +15,7 @@ import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.SaslSettings;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.config.TlsSettings;
+import io.fluxkeeper.server.config.TlsUse;
 import io.fluxkeeper.server.migration.Tool;
 import io.fluxkeeper.server.process.AuditFile;
 import io.fluxkeeper.server.process.DataOverride;
@@ -76,6 +77,11 @@ final class CheckCommand extends Tool {
         checkCredentials(config);
         if (config.tls() == null && text.has(ConfigKey.TLS_CERTIFICATE)) {
             out.println("warning: tls.certificate has no effect, because tls.clients and tls.peers are off");
+        }
+        TlsSettings tls = config.tls();
+        if (config.access().required().contains("x509")
+                && (tls == null || tls.clients() == TlsUse.OFF || tls.files().ca() == null)) {
+            out.println("warning: access.required names x509, but client certificates need tls.clients and tls.ca");
         }
         String offline = NetworkWait.problem(config);
         if (offline != null) {

@@ -251,6 +251,13 @@ class MainTest {
     }
 
     @Test
+    void checkWarnsIfNoClientCanPresentTheRequiredCertificate() throws IOException {
+        assertThat(check("{data: DIR/data, access.required: x509}")).isZero();
+
+        assertThat(text(out)).contains("warning: access.required");
+    }
+
+    @Test
     void checkCreatesNothing() throws IOException {
         assertThat(check("{data: DIR/data, journal.directory: DIR/journal, audit: DIR/logs/audit}"))
                 .isZero();
