@@ -22,9 +22,11 @@ const RETRY_MILLIS = 2000;
 const POLL_MILLIS = 3000;
 const POLLED = { overview, recipes, peers, clients, load, users, quotas };
 
-const changeStream = new AbortController();
+const otherTabs = new BroadcastChannel("fluxkeeper-streams");
 const polling = new Set(); // the views with a request in flight
 let view = null;
+
+const hasUnsavedWork = () => znode.hasUnsavedEdits() || users.holdsNewToken();
 
 signIn().then(start);
 
@@ -32,6 +34,7 @@ function start() {
   $("views").hidden = false;
   [tree, znode, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
   addEventListener("hashchange", navigate);
+  addEventListener("beforeunload", event => hasUnsavedWork() && event.preventDefault());
   navigate();
   setInterval(() => poll(view), POLL_MILLIS);
   listen();
@@ -89,15 +92,34 @@ function showConnection(state, message) {
 /** Follows the change stream while the page is open. After a reconnect, all displayed data is reloaded. */
 async function listen() {
   for (;;) {
-    // If the token has been revoked, the reloaded page says so, and asks for another.
-    await get("status").then(showStatus, error => error.isAccessDenied && location.reload());
-    try {
-      await follow("changes", { path: "/" }, changeStream.signal, onChange);
-      showConnection("broken", "The change stream ended; reconnecting");
-    } catch (error) {
-      showConnection("broken", error.message + " Trying again");
+    const failure = await get("status").then(showStatus, error => error);
+    if (!failure?.isAccessDenied) {
+      await followChanges();
+    } else if (hasUnsavedWork()) {
+      showConnection("broken", "Your token is not valid any more. Copy what you need, then sign in again.");
+    } else {
+      location.reload(); // the reloaded page asks for another token
     }
     await new Promise(resolve => setTimeout(resolve, RETRY_MILLIS));
+  }
+}
+
+/**
+ * A browser opens only six connections to a peer for all its tabs, and each stream takes one. So a hidden tab gives up
+ * its stream for another tab's, unless it was left recording in the Changes view.
+ */
+async function followChanges() {
+  const stream = new AbortController();
+  otherTabs.onmessage = () => document.hidden && view !== "changes" && stream.abort();
+  otherTabs.postMessage("opening");
+  try {
+    await follow("changes", { path: "/" }, stream.signal, onChange);
+    showConnection("broken", "The change stream ended; reconnecting");
+  } catch (error) {
+    showConnection("broken", stream.signal.aborted ? "paused for another tab" : error.message + " Trying again");
+  }
+  if (stream.signal.aborted && document.hidden) {
+    await new Promise(resolve => document.addEventListener("visibilitychange", resolve, { once: true }));
   }
 }
 

@@ -10,6 +10,10 @@ const CLIENTS_MAX = 10_000;
 const COLUMNS = ["User", "Password", "Tokens", "Connections", "Watches", "Requests", ""];
 
 let isFirst = false;
+let tokensPending = 0;
+
+/** Whether this page has, or is about to get, the only copy of a new token. */
+export const holdsNewToken = () => tokensPending > 0 || !$("issued").hidden;
 
 export function start() {
   $("add-user").addEventListener("submit", changing(add, "add-user-error"));
@@ -59,7 +63,10 @@ async function setPassword(name) {
 async function addToken(name) {
   const program = await promptDialog(`Enter the name of the program that will use the new token. If ${name} already has a token for that program, the old token will be revoked.`, "Create token");
   if (program !== null) {
-    showToken(name, (await change("POST", pageOf(name), { program })).token);
+    tokensPending++;
+    const { token, replaced } = await change("POST", pageOf(name), { program }).finally(() => tokensPending--);
+    showToken(name, token);
+    $("token-replaced").hidden = !replaced;
     $("hide-token").focus();
   }
 }

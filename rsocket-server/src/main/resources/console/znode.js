@@ -42,6 +42,8 @@ export const selected = () => selectedPath;
 
 const isEdited = () => loaded !== null && loaded.text !== null && editor.text !== forField(loaded.text);
 
+export const hasUnsavedEdits = () => isEdited() || acl.isEdited() || childEditor.text !== "";
+
 /** Normalizes line endings as the editor does. */
 const forField = text => text.replace(/\r\n?/g, "\n");
 

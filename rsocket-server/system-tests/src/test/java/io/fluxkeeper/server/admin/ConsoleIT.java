@@ -321,6 +321,53 @@ class ConsoleIT {
     }
 
     @Test
+    void theReplacementOfTheTabsOwnTokenStaysUntilItIsCopied() throws Exception {
+        signOut();
+        browser.type(
+                "#token", "anna:" + command("users", "token", "anna", "desk").strip() + ENTER);
+        browser.awaitText("#link", "live");
+        view("users");
+        press("New token for anna");
+        browser.press("desk" + ENTER);
+
+        browser.awaitText("#link", "not valid any more");
+        browser.awaitText("#issued", "earlier token");
+        String issued = browser.text("#issued-token");
+        browser.click("#hide-token");
+        browser.awaitText("#sign-in-error", "not valid any more");
+        browser.type("#token", issued + ENTER);
+        browser.awaitText("#link", "live");
+    }
+
+    @Test
+    void aReloadAsksBeforeItDiscardsAnEdit() throws Exception {
+        String asks = "return !dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+        set("/draft", "old");
+        choose("/draft");
+        edit("#value", "new");
+        boolean whileEdited = browser.run(asks).asBoolean();
+        browser.click("#undo");
+
+        assertThat(whileEdited).isTrue();
+        assertThat(browser.run(asks).asBoolean()).isFalse();
+    }
+
+    @Test
+    void aHiddenTabLeavesItsConnectionToAnotherTabAndCatchesUpLater() throws Exception {
+        set("/tabs", "old");
+        choose("/tabs");
+        browser.run("Object.defineProperty(document, 'hidden', { value: true, configurable: true });"
+                + "new BroadcastChannel('fluxkeeper-streams').postMessage('opening')");
+        browser.awaitText("#link", "paused");
+        set("/tabs", "new");
+
+        browser.run("delete document.hidden; document.dispatchEvent(new Event('visibilitychange'))");
+
+        awaitTyped("new");
+        browser.awaitText("#link", "live");
+    }
+
+    @Test
     void theEditorHighlightsChecksAndSearchesWithThePeersOwnFiles() throws Exception {
         browser.warnings();
         browser.reload();
