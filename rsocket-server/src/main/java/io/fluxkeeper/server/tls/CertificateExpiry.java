@@ -49,7 +49,8 @@ final class CertificateExpiry {
         if (!material.equals(measured) || (measuredAt < caExpiry && caExpiry <= now.getEpochSecond())) {
             measuredAt = now.getEpochSecond();
             measured = material;
-            caExpiry = expiryTimes(material.authoritiesInUse(now))
+            caExpiry = expiryTimes(material.authoritiesInUse(
+                            ca -> ca.getNotAfter().toInstant().isAfter(now)))
                     .min()
                     .orElseGet(() -> expiryTimes(material.authorities()).max().orElse(0));
         }

@@ -5,9 +5,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -43,21 +43,20 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
      * Returns the trusted CAs whose expiry may end connections: the issuers of the own certificate, and every other
      * unexpired CA that the file does not also have in a renewed form.
      */
-    public List<X509Certificate> authoritiesInUse(Instant now) {
+    public List<X509Certificate> authoritiesInUse(Predicate<X509Certificate> unexpired) {
         List<X509Certificate> ownChain = chain.isEmpty()
                 ? List.of()
                 : CertificateChains.from(
                         chain.get(0),
                         Stream.concat(chain.stream(), authorities.stream()).toList());
         return authorities.stream()
-                .filter(each -> ownChain.indexOf(each) > 0 || mayIssue(each, now) && !isRenewed(each))
+                .filter(each ->
+                        ownChain.indexOf(each) > 0 || unexpired.test(each) && mayIssue(each) && !isRenewed(each))
                 .toList();
     }
 
-    private static boolean mayIssue(X509Certificate ca, Instant now) {
-        return ca.getNotAfter().toInstant().isAfter(now)
-                && (ca.getBasicConstraints() >= 0
-                        || ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal()));
+    private static boolean mayIssue(X509Certificate ca) {
+        return ca.getBasicConstraints() >= 0 || ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal());
     }
 
     private boolean isRenewed(X509Certificate ca) {
