@@ -7,6 +7,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -39,23 +40,23 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
     }
 
     /**
-     * Returns the trusted CAs whose expiry may end connections: the issuers of the own certificate, and every other valid CA that the file does not also have in a renewed form.
+     * Returns the trusted CAs whose expiry may end connections: the issuers of the own certificate, and every other
+     * unexpired CA that the file does not also have in a renewed form.
      */
-    public List<X509Certificate> authoritiesInUse() {
+    public List<X509Certificate> authoritiesInUse(Predicate<X509Certificate> unexpired) {
         List<X509Certificate> ownChain = chain.isEmpty()
                 ? List.of()
                 : CertificateChains.from(
                         chain.get(0),
                         Stream.concat(chain.stream(), authorities.stream()).toList());
         return authorities.stream()
-                .filter(each -> ownChain.indexOf(each) > 0 || mayIssue(each) && !isRenewed(each))
+                .filter(each ->
+                        ownChain.indexOf(each) > 0 || unexpired.test(each) && mayIssue(each) && !isRenewed(each))
                 .toList();
     }
 
     private static boolean mayIssue(X509Certificate ca) {
-        return CertificateChains.isCurrent(ca)
-                && (ca.getBasicConstraints() >= 0
-                        || ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal()));
+        return ca.getBasicConstraints() >= 0 || ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal());
     }
 
     private boolean isRenewed(X509Certificate ca) {
