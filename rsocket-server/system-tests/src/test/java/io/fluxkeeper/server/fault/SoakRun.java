@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -53,6 +54,10 @@ class SoakRun {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final int BLOBS = 100;
     private static final int BLOB_BYTES = 20_000;
+
+    /** The log must be full within the first third of the run. Its default room grows with the tree, and would take most of the run to fill. */
+    private static final long UNDO_BYTES_MAX = 128 << 20;
+
     private static final int SAMPLE_SECONDS = 10;
     private static final int SAMPLES_PER_DAMAGE = 15;
 
@@ -99,6 +104,7 @@ class SoakRun {
     void noWriteFailsAndNothingKeepsGrowing() throws Exception {
         System.out.println("-Dsoak.seed=" + SEED + ", in " + directory);
         start();
+        client.admin().changeSettings(Map.of("undoBytesMax", UNDO_BYTES_MAX)).block(PATIENCE);
         fill();
         List<Integer> logged =
                 ensemble.peers.stream().map(peer -> peer.output().length()).toList();
