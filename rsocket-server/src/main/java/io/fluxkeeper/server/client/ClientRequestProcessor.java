@@ -197,9 +197,7 @@ final class ClientRequestProcessor {
             }
         }
         // Without a quorum, users can authenticate only after the connection has become read-only.
-        // A client with several credentials may send the required one last.
         ServerReply.Refused unauthenticated = pending.request instanceof ClientRequest.BeginReadOnly
-                        || pending.request instanceof ClientRequest.Authenticate
                 ? null
                 : connection.checkRequiredAuthentication();
         if (unauthenticated != null) {

@@ -87,24 +87,6 @@ class RequiredAccessTest {
     }
 
     @Test
-    void aDigestMayPrecedeTheRequiredCredentialButDoesNotReplaceIt() {
-        FluxkeeperClient both = builder()
-                .authenticate("digest", "old:secret")
-                .authenticate("user", "bert:secret")
-                .connect()
-                .block(SOON);
-        clients.add(both);
-
-        assertThat(both.whoAmI().block(SOON)).extracting("scheme").contains("digest", "user");
-        assertThatThrownBy(() -> builder()
-                        .authenticate("digest", "old:secret")
-                        .withoutSession()
-                        .connect()
-                        .block(SOON))
-                .hasMessageContaining("access.required");
-    }
-
-    @Test
     void usersSeeTheStatusOfAllPeersAndOthersDoNot() {
         PeerStatus asBert = builder()
                 .authenticate("user", "bert:secret")
