@@ -111,6 +111,7 @@ public final class Restoration {
     public StateMeta run(Source backup) throws IOException {
         requireEmpty();
         StateMachine state = markAndLoad(backup);
+        requireEmpty(); // another restore may have run meanwhile
         Source filtered = consumer -> {
             MemberListFilter rows = new MemberListFilter(state, consumer);
             return rows.filteredMeta(backup.read(rows));

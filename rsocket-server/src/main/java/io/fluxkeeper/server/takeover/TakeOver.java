@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.takeover;
 
+import io.fluxkeeper.core.backup.Restoration;
+import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigText;
@@ -61,6 +63,9 @@ public final class TakeOver {
             staging.finishCommit();
             if (file == null) {
                 return config;
+            }
+            if (Files.isDirectory(config.data())) {
+                Restoration.requireFinished(new DiskFiles(config.data())); // before ZooKeeper is fenced
             }
             if (staging.hasPeerData()) {
                 resume(config, file);

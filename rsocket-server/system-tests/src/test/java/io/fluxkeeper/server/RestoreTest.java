@@ -193,6 +193,25 @@ class RestoreTest {
                 .isEqualTo("rw-------");
     }
 
+    @Test
+    void aRestoreDoesNotOverwriteOneThatHasOvertakenIt() throws IOException {
+        DiskFiles files = new DiskFiles(directory);
+        PeerId id = new PeerId(1);
+        byte[] bytes = Files.readAllBytes(backups.resolve("zab"));
+        Restoration.Source backup = chunks -> new BackupReader(new ByteArrayInputStream(bytes)).read(chunks);
+        Restoration restoration =
+                new Restoration(files, new MvStateStores(files, id), new Restoration.Options(id, Algorithm.ZAB, 0, 0));
+        AtomicInteger passes = new AtomicInteger();
+
+        assertThatThrownBy(() -> restoration.run(chunks -> {
+                    if (passes.incrementAndGet() == 1) {
+                        restoration.run(backup);
+                    }
+                    return backup.read(chunks);
+                }))
+                .hasMessageContaining("is not empty");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void noPeerStartsOnAnInterruptedRestore(int interruptedPass) throws Exception {

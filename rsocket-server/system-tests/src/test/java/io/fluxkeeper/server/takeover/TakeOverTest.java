@@ -114,6 +114,13 @@ class TakeOverTest {
     }
 
     @Test
+    void anUnfinishedRestoreIsReportedBeforeTheTakeOver() throws IOException {
+        Files.createFile(Files.createDirectory(directory.resolve("peer")).resolve("restore.unfinished"));
+
+        assertThatThrownBy(this::install).hasMessageContaining("has not finished");
+    }
+
+    @Test
     void aRestartedServerCannotTakeThePortBetweenTheFenceAndThePeersStart() throws IOException {
         ServerConfig config = install();
         assertThatThrownBy(() -> listenAsZooKeeper().close()).isInstanceOf(BindException.class);
