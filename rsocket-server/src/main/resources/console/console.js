@@ -11,7 +11,7 @@ import * as quotas from "./quotas.js";
 import * as recipes from "./recipes.js";
 import * as route from "./route.js";
 import * as search from "./search.js";
-import { signIn } from "./signin.js";
+import { isSignedIn, signIn } from "./signin.js";
 import { $, escapeInvisible } from "./text.js";
 import * as tree from "./tree.js";
 import * as undo from "./undo.js";
@@ -34,7 +34,7 @@ function start() {
   $("views").hidden = false;
   [tree, znode, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
   addEventListener("hashchange", navigate);
-  addEventListener("beforeunload", event => hasUnsavedWork() && event.preventDefault());
+  addEventListener("beforeunload", event => isSignedIn() && hasUnsavedWork() && event.preventDefault());
   navigate();
   setInterval(() => poll(view), POLL_MILLIS);
   listen();

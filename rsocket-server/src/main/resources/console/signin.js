@@ -21,6 +21,8 @@ export async function signIn() {
   $("leave").addEventListener("click", signOut);
 }
 
+export const isSignedIn = () => token !== null;
+
 function signOut() {
   token = null;
   location.reload();
