@@ -58,7 +58,7 @@ final class ReclaimSchedule {
         loggedBytes += bytes;
     }
 
-    /** Beyond this much, rounds must keep up with the writes. Since the garbage uses up the spare space, it gets half of that at most. */
+    /** Beyond this much, rounds must keep up with the writes. Since the garbage uses up the spare space, it gets about half of that. */
     private long garbageBytesMax(StateStore store) {
         return Math.max(GARBAGE_BYTES_MIN, Math.min(store.reclaimCost(), spareDiskBytes.getAsLong()));
     }
@@ -82,7 +82,7 @@ final class ReclaimSchedule {
 
     private void startIfDue(StateStore store) throws IOException {
         boolean due = pace.now() - roundAtNanos >= 0;
-        urgent = requested;
+        urgent = requested || loggedBytes > spareDiskBytes.getAsLong();
         if (due) {
             requested = false;
             postpone(store);
