@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.serviceregistry.Registration;
@@ -136,6 +137,9 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         /** The current membership, or the next one while the instance is not registered. */
         private volatile Sinks.One<Membership> joined = Sinks.one();
 
+        /** The latest membership. Its znode may outlive a failure. */
+        private volatile @Nullable Membership latest;
+
         Entry(Registration registration, ZnodePath path) {
             this.registration = registration;
             this.path = path;
@@ -156,6 +160,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         }
 
         private void onJoined(Membership membership) {
+            latest = membership;
             if (joined.tryEmitValue(membership).isSuccess()) {
                 LOG.info("Registered service instance {} at znode {}", registration.getUri(), path);
             } else { // the instance was deregistered while it was registering
@@ -177,10 +182,9 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         }
 
         Mono<Void> leave() {
-            Sinks.One<Membership> last = joined;
-            last.tryEmitEmpty();
+            joined.tryEmitEmpty();
             joining.dispose();
-            return last.asMono().flatMap(Membership::leave);
+            return Mono.justOrEmpty(latest).flatMap(Membership::leave);
         }
     }
 }

@@ -25,8 +25,8 @@ public final class Group {
     /**
      * Joins a group until {@link Membership#leave} is called or the client is closed. A lasting client rejoins in each
      * new session. Emits once the member is visible. If the name is taken, for example by a killed process whose
-     * session has not expired yet, waits until that member is gone. Cancelling the wait leaves no znode behind.
-     * If this client joins twice under one name, the memberships share a znode, which exists until both have left.
+     * session has not expired yet, waits until that member is gone. Cancelling the result leaves the group.
+     * If this client joins twice under one name, the memberships share a znode, which one recreates if the other leaves.
      *
      * @param name the member's name, a single path segment
      * @param data the data that other clients see; must not be modified afterwards

@@ -197,11 +197,12 @@ public final class Membership implements AutoCloseable {
 
     /** Makes the session's znode this member's, and brings its data up to date. */
     private Mono<Void> adopt(FluxkeeperClient sessionClient, byte @Nullable [] stored) {
+        boolean rejoins = lastAccepted != null; // otherwise the caller of join learns of a rejection
         lastAccepted = new AcceptedData(stored);
         owningSession = sessionClient;
         return Arrays.equals(stored, data)
                 ? Mono.empty()
-                : publish(sessionClient, data).onErrorComplete(Membership::isRejection);
+                : publish(sessionClient, data).onErrorComplete(failure -> rejoins && isRejection(failure));
     }
 
     private static boolean isRejection(Throwable failure) {

@@ -41,6 +41,9 @@ public final class RetryPolicy {
      */
     private static final int EXPIRIES_MAX = 100;
 
+    /** A denial is logged repeatedly, because a stream without values cannot tell a new denial from an old one. */
+    private static final int RETRIES_PER_WARNING = 30;
+
     private RetryPolicy() {}
 
     /** Whether the failure is transient, so that a retry may succeed without any action by the caller. */
@@ -120,7 +123,7 @@ public final class RetryPolicy {
                 .transientErrors(true)
                 .filter(Permissions::isDenied)
                 .doBeforeRetry(again -> {
-                    if (again.totalRetriesInARow() == 0) {
+                    if (again.totalRetriesInARow() % RETRIES_PER_WARNING == 0) {
                         LOG.warn("{} is suspended until access is granted: {}", what, String.valueOf(again.failure()));
                     }
                 });
