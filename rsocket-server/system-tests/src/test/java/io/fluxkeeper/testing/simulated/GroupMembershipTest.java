@@ -13,7 +13,9 @@ import io.fluxkeeper.client.recipe.member.Member;
 import io.fluxkeeper.client.recipe.member.Membership;
 import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,18 @@ class GroupMembershipTest {
             assertThat(settledData(ensemble, client)).containsExactly("first");
             ensemble.await(first.leave());
             assertThat(settledData(ensemble, client)).isEmpty();
+        });
+    }
+
+    @Test
+    void aRepeatedJoinFailsIfItsDataIsRejected() {
+        simulate((ensemble, client) -> {
+            ensemble.await(GROUP.join(client, "a", "first"));
+            ensemble.await(client.at("/g/a").setAcl(List.of(new Acl(Acl.READ, Identity.ANYONE))));
+
+            assertThatThrownBy(() -> ensemble.await(GROUP.join(client, "a", "second")))
+                    .hasMessageContaining("NO_AUTH");
+            assertThat(settledData(ensemble, client)).containsExactly("first");
         });
     }
 
