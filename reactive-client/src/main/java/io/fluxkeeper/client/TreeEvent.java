@@ -135,8 +135,7 @@ public sealed interface TreeEvent {
     record Exact(
             Zxid zxid,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Integer history) implements TreeEvent {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements TreeEvent {
         /** Creates the event without a {@link ChangePosition#history} hash. */
         public Exact(Zxid zxid) {
             this(zxid, null);
