@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.EnsembleMembers;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
@@ -79,6 +80,7 @@ final class EnsembleCommand extends ServiceCommand {
                 (all ? members.replace(changes) : members.change(changes)).then(Mono.fromSupplier(client::lastSeen));
         Zxid written;
         try {
+            changes.keySet().forEach(PeerId::new); // rejects an invalid id even if nothing is written
             written = change.isNeedless()
                     ? change.before().zxid()
                     : service.awaitWrite(change.removed().isEmpty() ? write : write.or(seenElsewhere(service, change)));

@@ -126,6 +126,7 @@ class EnsembleCommandTest {
             PeerId leader = closed.leader().orElseThrow();
             PeerId follower = new PeerId(leader.value() % 3 + 1);
             assertThat(runAt(closed, leader, "ensemble", "9=none").code()).isZero();
+            assertThat(runAt(closed, leader, "ensemble", "0=none").err()).contains("not 0");
             assertThat(runAt(closed, leader, "get", MemberList.PATH).err()).contains("NO_NODE");
 
             Run run = runAt(closed, follower, "ensemble", follower + "=none");
