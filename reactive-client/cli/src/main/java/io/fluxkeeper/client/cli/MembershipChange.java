@@ -68,7 +68,7 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
     }
 
     /**
-     * Whether the change would only store the first member list, which overrides {@code --ensemble} for good. A sole member still
+     * Whether the change would only store the first member list, which overrides {@code --ensemble} permanently. A sole member still
      * stores it, because that makes an unsafe recovery final.
      */
     boolean isNeedless() {
