@@ -6,7 +6,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
  * The replica's input queue. Thread-safe and non-blocking. It consists of four queues, called lanes, with separate
  * limits. The replica takes up to a quota of inputs from each lane in this order: internal, live, log, clients. The
  * first three lanes are FIFO. The clients' lane keeps each connection's inputs in order, but may reorder the inputs of
- * different connections.
+ * different connections. No message of a peer overtakes the input that says that its link is up.
  */
 public interface Mailbox {
     /** Queues a tick, a journal or store completion, a link event or a connection close. Never rejected. */

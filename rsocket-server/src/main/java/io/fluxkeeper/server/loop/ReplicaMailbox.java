@@ -54,6 +54,9 @@ public final class ReplicaMailbox implements Mailbox {
      */
     private final AtomicBoolean tickPending = new AtomicBoolean();
 
+    /** Whether the internal lane may hold an {@link Input.LinkUp}. */
+    private final AtomicBoolean linkUpPending = new AtomicBoolean();
+
     /**
      * Creates an empty mailbox.
      *
@@ -82,6 +85,9 @@ public final class ReplicaMailbox implements Mailbox {
     @Override
     public void internal(ReplicaInput input) {
         internal.offer(input);
+        if (input instanceof ReplicaInput.Consensus consensus && consensus.input() instanceof Input.LinkUp) {
+            linkUpPending.set(true);
+        }
         wakeUp.run();
     }
 
@@ -134,6 +140,7 @@ public final class ReplicaMailbox implements Mailbox {
     int drain(Consumer<ReplicaInput> handler) {
         int handled = 0;
         boolean moved;
+        Consumer<ReplicaInput> fromPeers = message -> afterNewLinks(message, handler);
         clients.beginSlice();
         do {
             if (tickPending.compareAndSet(true, false)) {
@@ -145,12 +152,20 @@ public final class ReplicaMailbox implements Mailbox {
             }
             moved = false;
             for (Lane lane : lanes) {
-                int count = lane.serve(bounds.laneQuota(), handler);
+                int count = lane.serve(bounds.laneQuota(), lane == live || lane == log ? fromPeers : handler);
                 moved |= count > 0;
                 handled += count;
             }
         } while (moved && ((handled < bounds.batchInputsMax() && !clients.sliceIsOver) || hasRequiredInputs()));
         return handled;
+    }
+
+    /** The replica ignores the messages of a link that it does not know yet, and a peer sends its status only once. */
+    private void afterNewLinks(ReplicaInput message, Consumer<ReplicaInput> handler) {
+        if (linkUpPending.get() && linkUpPending.getAndSet(false)) {
+            internal.serve(internal.size(), handler);
+        }
+        handler.accept(message);
     }
 
     /**

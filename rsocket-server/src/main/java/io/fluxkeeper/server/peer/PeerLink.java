@@ -209,9 +209,13 @@ final class PeerLink implements LiveConnection.Listener {
         return logLane != null && liveLane != null;
     }
 
-    /** Marks the link as up and starts the flow of messages. Called by the {@link PeerSlot}, on any event loop. */
+    /** Marks the link as up. Called by the {@link PeerSlot}, on any event loop. */
     void up(long linkNumber) {
         number = linkNumber;
+    }
+
+    /** Lets the other peer send. Call once the mailbox has the link's {@code LinkUp}. */
+    void startReceiving() {
         onLoop(() -> {
             if (!closed && logLane != null && liveLane != null) {
                 logLane.request(LaneStream.LOG_PREFETCH);

@@ -166,5 +166,6 @@ final class PeerSlot {
                     next.remoteVersions().semanticsMax(),
                     next.remoteVersions().sendsMembershipState())));
         }
+        next.startReceiving();
     }
 }

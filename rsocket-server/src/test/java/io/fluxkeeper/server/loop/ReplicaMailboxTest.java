@@ -2,6 +2,7 @@ package io.fluxkeeper.server.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ReplicaMailboxTest {
     private final AtomicInteger wakeUps = new AtomicInteger();
@@ -29,6 +32,31 @@ class ReplicaMailboxTest {
         assertThat(handled)
                 .containsExactly("101", "102", "201", "202", "301", "302", "401", "402", "103", "203", "303", "403");
         assertThat(mailbox.isEmpty()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LIVE", "LOG"})
+    void noMessageOvertakesTheNewsOfItsLink(ReplicaMailbox.LaneName lane) {
+        ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 10, 100, 2));
+        ReplicaInput linkUp = new ReplicaInput.Consensus(new Input.LinkUp(new PeerId(2), 1));
+        ReplicaInput message = input(9);
+        List<ReplicaInput> order = new ArrayList<>();
+        mailbox.live(input(1));
+
+        // The link comes up while the replica is past the internal lane, and behind more than that lane's quota.
+        mailbox.drain(input -> {
+            if (order.isEmpty()) {
+                List.of(input(2), input(3), input(4), linkUp).forEach(mailbox::internal);
+                if (lane == ReplicaMailbox.LaneName.LIVE) {
+                    mailbox.live(message);
+                } else {
+                    mailbox.log(List.of(message), () -> {});
+                }
+            }
+            order.add(input);
+        });
+
+        assertThat(order).hasSize(6).endsWith(linkUp, message);
     }
 
     @Test
