@@ -18,6 +18,7 @@ import reactor.netty.tcp.TcpServer;
 /** A listening port with its own event loop, for the time before the peer starts. */
 final class StandbyPort implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 512;
+    private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(30);
 
     private final LoopResources loops = Loops.create("fluxkeeper-standby", 1);
     private final AtomicInteger connections = new AtomicInteger();
@@ -52,10 +53,11 @@ final class StandbyPort implements AutoCloseable {
         return loops;
     }
 
-    /** Blocks until the port is free. */
+    /** Blocks until the port is free. A timeout must not end a take-over behind the fence, and the peer retries a port that is taken. */
     @Override
     public void close() {
-        server.disposeNow();
+        server.dispose();
+        server.onDispose().timeout(CLOSE_TIME_MAX, Mono.empty()).block();
         loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)).block();
     }
 }
