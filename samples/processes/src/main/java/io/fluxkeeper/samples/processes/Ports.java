@@ -17,14 +17,18 @@ public final class Ports {
     private static final int HIGHEST = 15_000;
     private static final int TRIES = 1_000;
 
+    /** Ports are given out in turn, because one that is taken may look free: only ZooKeeper's leader binds its quorum port. */
+    private static int next = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
+
     private Ports() {}
 
     /** Returns {@code count} distinct ports that are currently free. */
-    public static List<Integer> free(int count) throws IOException {
+    public static synchronized List<Integer> free(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int tries = 0; tries < TRIES && ports.size() < count; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
-            if (!ports.contains(port) && isFree(port)) {
+            int port = next;
+            next = port + 1 < HIGHEST ? port + 1 : LOWEST;
+            if (isFree(port)) {
                 ports.add(port);
             }
         }

@@ -42,6 +42,7 @@ public final class ZooKeeperWithStandby implements AutoCloseable {
     private final ProcessGroup group = new ProcessGroup("fluxkeeper-take-over");
     private final List<Integer> ports = Ports.free(IDS.size() * Port.values().length);
     private final List<ChildProcess> zooKeepers = new ArrayList<>();
+    private final List<ChildProcess> peers = new ArrayList<>();
 
     /** @param systemJars the jars of the sample's system, beside which ZooKeeper's are found */
     public ZooKeeperWithStandby(Story story, Path systemJars) throws IOException, InterruptedException {
@@ -53,7 +54,6 @@ public final class ZooKeeperWithStandby implements AutoCloseable {
                 group.directory().resolve("logback.xml"), "<configuration><root level=\"OFF\"/></configuration>");
         List<String> options = new ArrayList<>(Peers.JVM_OPTIONS);
         options.add("-Dlogback.configurationFile=" + quiet);
-        List<ChildProcess> peers = new ArrayList<>();
         for (int id : IDS) {
             String zooCfg = writeZooCfg(id).toString();
             zooKeepers.add(group.start(
@@ -111,7 +111,7 @@ public final class ZooKeeperWithStandby implements AutoCloseable {
         Map<String, Long> before = ownersInZooKeeper();
         story.say("Stopping ZooKeeper ...");
         zooKeepers.forEach(ChildProcess::terminate);
-        Story.await("Fluxkeeper serves", TIMEOUT, () -> word("srvr").contains("Fluxkeeper"));
+        awaitFluxkeeper();
         story.say("Fluxkeeper serves. Waiting until a lost session would have expired ...");
         Thread.sleep(SESSION_TIMEOUT.plus(Peers.ELECTION_TIME).toMillis());
         Map<String, Long> after = new TreeMap<>();
@@ -123,6 +123,16 @@ public final class ZooKeeperWithStandby implements AutoCloseable {
         client.close().block(TIMEOUT);
         Story.check(after.equals(before), "sessions were lost: before %s, now %s", before, after);
         story.say("These ephemeral znodes have kept their sessions: %s", after.keySet());
+    }
+
+    private void awaitFluxkeeper() throws InterruptedException {
+        try {
+            Story.await("Fluxkeeper serves", TIMEOUT, () -> word("srvr").contains("Fluxkeeper"));
+        } catch (IllegalStateException late) {
+            peers.forEach(peer ->
+                    story.detail("A peer %s: %s", peer.isAlive() ? "is running" : "has exited", peer.lastWords()));
+            throw late;
+        }
     }
 
     private Map<String, Long> ownersInZooKeeper() throws IOException {
