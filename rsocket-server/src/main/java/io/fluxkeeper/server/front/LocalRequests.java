@@ -5,6 +5,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
 import java.util.function.BiFunction;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /** Sends requests to this peer's replica without a client connection. */
@@ -15,12 +16,14 @@ public final class LocalRequests {
     public static Mono<ServerReply> submit(FrontServices front, BiFunction<Long, ReplyHandle, ReplicaInput> input) {
         return Mono.create(sink -> {
             long number = front.port().nextNumber();
+            Disposable close = () -> front.mailbox().internal(new ReplicaInput.ConnectionClosed(number));
             ReplyHandle handle = (reply, applied) -> {
                 front.mailbox().internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
+                close.dispose(); // also after a cancellation, whose close may have overtaken the request
                 sink.success(reply);
             };
             if (front.mailbox().client(input.apply(number, handle))) {
-                sink.onDispose(() -> front.mailbox().internal(new ReplicaInput.ConnectionClosed(number)));
+                sink.onCancel(close);
             } else {
                 sink.success();
             }

@@ -332,8 +332,8 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /**
-     * Decodes a frame and passes its messages to the replica. Not called for hello frames. LinkDown is reported on the
-     * same event loop, so the replica never receives a message from this link after LinkDown.
+     * Decodes a frame and passes its messages to the replica. Not called for hello frames. LinkDown may overtake
+     * queued messages, which the replica then ignores.
      */
     void received(LaneStream stream, BinaryReader in) {
         if (closed) {
