@@ -6,7 +6,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,6 +69,9 @@ final class StateFile extends RandomAccessStore {
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer reusableBuffer;
     private final ReadAhead pages;
+
+    /** The only chunk that MVStore may compact; null to let it choose. */
+    private @Nullable SFChunk chosen;
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -172,6 +178,28 @@ final class StateFile extends RandomAccessStore {
     StateFileUsage usage() {
         Map<Integer, SFChunk> chunks = getChunks();
         return StateFileUsage.of(size(), chunks.values());
+    }
+
+    /**
+     * Rewrites the live rows of the emptiest chunk that has more of them than {@code liveBytesMin}, if it is less than half full and they fit
+     * into the write buffer. Returns whether any row was rewritten.
+     */
+    boolean compactLargeChunk(int liveBytesMin) {
+        chosen = getChunks().values().stream()
+                .filter(chunk -> chunk.maxLenLive > liveBytesMin && chunk.maxLenLive <= KEPT_BYTES_MAX)
+                .filter(chunk -> chunk.maxLenLive < chunk.maxLen / 2)
+                .min(Comparator.comparingDouble(chunk -> (double) chunk.maxLenLive / chunk.maxLen))
+                .orElse(null);
+        try {
+            return chosen != null && compact(100, KEPT_BYTES_MAX);
+        } finally {
+            chosen = null;
+        }
+    }
+
+    @Override
+    public @Nullable Collection<SFChunk> getRewriteCandidates() {
+        return chosen == null ? super.getRewriteCandidates() : List.of(chosen);
     }
 
     @Override

@@ -25,7 +25,7 @@ final class StateFileCompactor {
     private static final int MOVED_BYTES_MIN = 256 << 10;
 
     /**
-     * The maximum bytes that compaction rewrites per commit. The rewritten rows and the commit's regular changes should
+     * The maximum bytes that compaction rewrites per commit, unless one chunk has more. The rewritten rows and the commit's regular changes should
      * fit in the reusable write buffer together.
      */
     private static final int MOVED_BYTES_MAX = 8 << 20;
@@ -62,6 +62,11 @@ final class StateFileCompactor {
             if (use.isSparse()) {
                 store.compact(100, Math.min(movedBytesMax(use.excess()), Math.max(MOVED_BYTES_MIN, changedBytes)));
             }
+            return;
+        }
+        // MVStore never chooses a chunk beyond the budget. After a burst, the blocks of the undo log would keep all
+        // large chunks in use.
+        if (use.isSparse() && file.compactLargeChunk(MOVED_BYTES_MAX)) {
             return;
         }
         if (use.excess() > 0 || use.hasHole()) {

@@ -6,16 +6,20 @@ import static io.fluxkeeper.core.store.StateStoreContract.remove;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.state.StateDigest;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The disk usage of a state file under ongoing writes. */
 class StateFileSizeTest {
@@ -113,6 +117,30 @@ class StateFileSizeTest {
             }
             commitWhileItHelps(store);
             assertThat(fileBytes(store)).isLessThanOrEqualTo(1 << 20);
+        }
+    }
+
+    /** Each commit has 10 MB of undo blocks that stay, which is more than compaction usually moves, and 30 MB that the next one replaces. */
+    @Test
+    void largeChunksThatOnlyTheUndoLogKeepsAreCompacted(@TempDir Path directory) throws IOException {
+        String block = "v".repeat(250_000);
+        MvStateStores stores = new MvStateStores(new DiskFiles(directory), new PeerId(1));
+        try (StateStore store = stores.open(stores.receive().finish(StateStoreContract.meta(0)))) {
+            int commits = 10;
+            for (int commit = 0; commit < commits; commit++) {
+                for (int row = 0; row < 120; row++) {
+                    store.stage(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, block)));
+                }
+                for (int row = 0; row < 40; row++) {
+                    store.stage(delta(++zxid, put(StateTable.UNDO, "u" + (10_000 + zxid), block)));
+                }
+                store.commit();
+            }
+
+            commitWhileItHelps(store);
+
+            assertThat(Files.size(directory.resolve(store.fileName())))
+                    .isLessThan(3 * (30_000_000L + commits * 10_000_000L));
         }
     }
 
