@@ -18,8 +18,8 @@ record TailTree(int keys) {
     /** Fills the undo log's first 128 MiB, and the change log. Sets cannot, since the undo log skips most brief values. */
     private static final int REPLACEMENTS = 600_000;
 
-    /** The rest of the undo log's room is twice the tree's size, and so is a minute's allowance for sets. */
-    private static final double SETS_PER_KEY = 2.1;
+    /** The rest of the undo log's room is twice the tree's size, and so is a minute's allowance for sets. The excess makes up for the briefest values, which it skips. */
+    private static final double SETS_PER_KEY = 2.6;
 
     static String path(int key) {
         return parent(key / CHILDREN_PER_PARENT) + "/key-" + key % CHILDREN_PER_PARENT;
