@@ -176,8 +176,12 @@ final class StateFile extends RandomAccessStore {
      * and all chunks together are at most about three times the size of the state.
      */
     StateFileUsage usage() {
-        Map<Integer, SFChunk> chunks = getChunks();
-        return StateFileUsage.of(size(), chunks.values());
+        return StateFileUsage.of(size(), chunks());
+    }
+
+    private Collection<SFChunk> chunks() {
+        Map<Integer, SFChunk> byId = getChunks();
+        return byId.values();
     }
 
     /**
@@ -185,7 +189,7 @@ final class StateFile extends RandomAccessStore {
      * into the write buffer. Returns whether any row was rewritten.
      */
     boolean compactLargeChunk(int liveBytesMin) {
-        chosen = getChunks().values().stream()
+        chosen = chunks().stream()
                 .filter(chunk -> chunk.maxLenLive > liveBytesMin && chunk.maxLenLive <= KEPT_BYTES_MAX)
                 .filter(chunk -> chunk.maxLenLive < chunk.maxLen / 2)
                 .min(Comparator.comparingDouble(chunk -> (double) chunk.maxLenLive / chunk.maxLen))
