@@ -20,8 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
+import reactor.util.retry.Retry;
 
 /** A packaged server with a tree that would outgrow its heap. */
 @Timeout(300)
@@ -125,11 +127,14 @@ class HeapExhaustedIT {
     }
 
     private static Flux<ServerReply.MultiDone> fill(FluxkeeperClient client) {
+        return creates().flatMap(client.raw()::multi, 4);
+    }
+
+    private static Flux<List<Operation>> creates() {
         return Flux.range(0, WRITES_MAX * ZNODES_A_WRITE)
                 .<Operation>map(
                         i -> new Operation.Create("/fill-" + i, new byte[VALUE_BYTES], CreateMode.PERSISTENT, null))
-                .buffer(ZNODES_A_WRITE)
-                .flatMap(client.raw()::multi, 4);
+                .buffer(ZNODES_A_WRITE);
     }
 
     /** Fills the tree. Large values can still replace small ones afterwards. */
@@ -155,9 +160,19 @@ class HeapExhaustedIT {
                     .withoutSession()
                     .connect()
                     .block(PATIENCE);
-            fill(client).onErrorComplete().subscribe();
+            // A nearly full heap causes pauses in which writes fail, so the load must outlast errors.
+            Disposable load = creates()
+                    .flatMap(
+                            write -> client.raw()
+                                    .multi(write)
+                                    .retryWhen(Retry.fixedDelay(1, Duration.ofSeconds(1)))
+                                    .doOnError(failure -> System.err.println("a write failed: " + failure))
+                                    .onErrorComplete(),
+                            4)
+                    .subscribe();
 
             int code = peer.awaitExit(PATIENCE);
+            load.dispose();
             client.close().onErrorComplete().block(PATIENCE);
             assertThat(code).isEqualTo(70);
         }
