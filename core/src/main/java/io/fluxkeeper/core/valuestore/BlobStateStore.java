@@ -42,6 +42,7 @@ final class BlobStateStore implements StateStore {
         this.rows = rows;
         this.stores = stores;
         this.values = stores.values;
+        this.compactAtBytes = NEW_FILES_MIN * values.fileBytes();
     }
 
     @Override

@@ -201,6 +201,18 @@ class BlobsOnDiskTest {
     }
 
     @Test
+    void theFirstBlobFileIsNoReasonToReadTheWholeState() throws IOException {
+        SinglePeerOnDisk young = new SinglePeerOnDisk(new FaultyFiles(), false);
+        for (int i = 0; young.recovered.values().retired().isEmpty(); i++) {
+            young.put("/value", SinglePeerOnDisk.value(i, VALUE_BYTES));
+            young.commit();
+        }
+
+        assertThat(young.recovered.store().reclaimStep(false)).isFalse();
+        assertThat(young.recovered.store().reclaimStep(true)).isTrue();
+    }
+
+    @Test
     void onAFullDiskCompactionMovesNothingButStillDeletesGarbage() throws IOException {
         overwriteAll();
         long before = retiredBytes();
