@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class MvSalvage implements StateSalvage {
 
     /** The depth limit for the walk, in case a corrupt pointer forms a cycle. No valid B-tree is this deep. */
-    private static final int DEPTH_MAX = 32;
+    static final int DEPTH_MAX = 32;
 
     private final String name;
     private final PeerId peer;

@@ -89,7 +89,7 @@ final class MvStateStore implements StateStore {
             tables.put(table, openMap(store, table.name()));
         }
         this.metaMap = openMap(store, META_MAP);
-        this.compactor = new StateFileCompactor(file, store, tables);
+        this.compactor = new StateFileCompactor(file, store, tables.values());
     }
 
     /** Opens an existing state file. */
@@ -238,7 +238,8 @@ final class MvStateStore implements StateStore {
     public void commit() throws IOException {
         StateMeta next = pending.meta();
         if (next != null || needsCompaction()) {
-            long sizeBefore = next == null ? file.size() : -1;
+            long freeDiskBytes = files.freeBytes();
+
             try {
                 scans.removeIf(MvRowScan::isOver);
                 pending.drainTo(this::put);
@@ -246,13 +247,13 @@ final class MvStateStore implements StateStore {
                 readers.forEach(reader -> reader.beforeCommit(
                         store.getUnsavedMemory(), file.usage().state()));
                 if (pins == 0) { // compaction cannot free space while a version is pinned
-                    compactor.beforeCommit();
+                    compactor.beforeCommit(next != null, freeDiskBytes);
                 }
                 writeMeta(next == null ? meta : next);
             } catch (RuntimeException | AssertionError failure) {
                 throw writeError(failure);
             }
-            compactor.afterCommit(sizeBefore);
+            compactor.afterCommit(next != null);
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipOutputStream;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.FileStore;
@@ -53,6 +54,9 @@ final class StateFile extends RandomAccessStore {
      */
     private static final int CACHE_MIB = 0;
 
+    /** MVStore compacts only while its chunks are less full than it is told. */
+    private static final int ANY_FILL_PERCENT = 101;
+
     /**
      * The header key that marks a clean shutdown. If the key is set, MVStore removes it during the next commit and must
      * therefore rewrite the header. {@link #forceHeaderWrite} sets the key to get that effect.
@@ -62,6 +66,8 @@ final class StateFile extends RandomAccessStore {
     /** MVStore's block size. The file starts with two copies of the header, one block each. */
     private static final int BLOCK_BYTES = 4096;
 
+    private static final int HEADER_BLOCKS = 2;
+
     private static final Pattern BLOCK = Pattern.compile("\\bblock:([0-9a-f]{1,15})\\b");
     private static final Pattern CHUNK = Pattern.compile("\\bchunk:([0-9a-f]{1,7})\\b");
 
@@ -70,8 +76,8 @@ final class StateFile extends RandomAccessStore {
     private @Nullable WriteBuffer reusableBuffer;
     private final ReadAhead pages;
 
-    /** The only chunk that MVStore may compact; null to let it choose. */
-    private @Nullable SFChunk chosen;
+    /** The chunks that MVStore is asked to rewrite. */
+    private Collection<SFChunk> chosen = List.of();
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -152,7 +158,8 @@ final class StateFile extends RandomAccessStore {
 
     /** Whether both header copies point to a valid chunk. Also true for a new file, which has no chunks yet. */
     private boolean isNewestChunkValid() {
-        String header = new String(readFully((SFChunk) null, 0, 2 * BLOCK_BYTES).array(), StandardCharsets.ISO_8859_1);
+        String header = new String(
+                readFully((SFChunk) null, 0, HEADER_BLOCKS * BLOCK_BYTES).array(), StandardCharsets.ISO_8859_1);
         return isNewestChunkValid(header.substring(0, BLOCK_BYTES))
                 && isNewestChunkValid(header.substring(BLOCK_BYTES));
     }
@@ -168,7 +175,7 @@ final class StateFile extends RandomAccessStore {
     }
 
     private boolean hasChunks() {
-        return size() > 2 * BLOCK_BYTES;
+        return size() > HEADER_BLOCKS * BLOCK_BYTES;
     }
 
     /**
@@ -184,26 +191,36 @@ final class StateFile extends RandomAccessStore {
         return byId.values();
     }
 
-    /**
-     * Rewrites the live rows of the emptiest chunk that has more of them than {@code liveBytesMin}, if it is less than half full and they fit
-     * into the write buffer. Returns whether any row was rewritten.
-     */
-    boolean compactLargeChunk(int liveBytesMin) {
-        chosen = chunks().stream()
-                .filter(chunk -> chunk.maxLenLive > liveBytesMin && chunk.maxLenLive <= KEPT_BYTES_MAX)
-                .filter(chunk -> chunk.maxLenLive < chunk.maxLen / 2)
-                .min(Comparator.comparingDouble(chunk -> (double) chunk.maxLenLive / chunk.maxLen))
-                .orElse(null);
+    Stream<SFChunk> chunksInUse() {
+        return chunks().stream().filter(chunk -> chunk.maxLenLive > 0);
+    }
+
+    /** The size of the largest free region between the chunks. */
+    long largestGap() {
+        long largest = 0;
+        long end = HEADER_BLOCKS;
+        for (SFChunk chunk : chunks().stream()
+                .sorted(Comparator.comparingLong(each -> each.block))
+                .toList()) {
+            largest = Math.max(largest, chunk.block - end);
+            end = Math.max(end, chunk.block + chunk.len);
+        }
+        return largest * BLOCK_BYTES;
+    }
+
+    /** Adds all live pages of these chunks to the next commit, including those of MVStore's own maps. */
+    void rewrite(Collection<SFChunk> evacuated) {
+        chosen = evacuated;
         try {
-            return chosen != null && compact(100, KEPT_BYTES_MAX);
+            compact(ANY_FILL_PERCENT, Integer.MAX_VALUE);
         } finally {
-            chosen = null;
+            chosen = List.of();
         }
     }
 
     @Override
-    public @Nullable Collection<SFChunk> getRewriteCandidates() {
-        return chosen == null ? super.getRewriteCandidates() : List.of(chosen);
+    public Collection<SFChunk> getRewriteCandidates() {
+        return chosen;
     }
 
     @Override

@@ -1,135 +1,131 @@
 package io.fluxkeeper.core.store;
 
-import java.util.Map;
-import java.util.Objects;
-import org.h2.mvstore.Cursor;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
+import org.h2.mvstore.SFChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts a state file incrementally. Each commit rewrites a bounded number of rows, so that the chunks that held
- * those rows can be reused. Rows are rewritten in two cases:
- *
- * <ul>
- * <li>If most rows of a chunk are obsolete, MVStore rewrites the chunk's remaining live rows.
- * <li>If live rows near the end of the file lie behind a large free region, the file cannot be truncated. This class
- * then rewrites the whole state piece by piece, and MVStore places the new copies in the free region.
- * </ul>
+ * Decides which chunks of a state file to evacuate, and how fast. The emptiest chunks go so that their space can be reused. The last
+ * chunks go if there is much free space before them, so that the file can be truncated.
  */
 final class StateFileCompactor {
-    /**
-     * The lower limit of a commit's rewrite budget. The budget is a quarter of the file's wasted space, but at least
-     * this many bytes and at most {@link #MOVED_BYTES_MAX}.
-     */
+    /** The least that a commit moves, if it moves anything. */
     private static final int MOVED_BYTES_MIN = 256 << 10;
 
-    /**
-     * The maximum bytes that compaction rewrites per commit, unless one chunk has more. The rewritten rows and the commit's regular changes should
-     * fit in the reusable write buffer together.
-     */
-    private static final int MOVED_BYTES_MAX = 8 << 20;
+    /** The moved rows and the commit's regular changes should fit in the reusable write buffer together. */
+    private static final int MOVED_BYTES_MAX = StateFile.KEPT_BYTES_MAX / 3;
 
-    /** Compaction gives up after this many consecutive compaction-only commits that do not change the file size. */
-    private static final int INEFFECTIVE_COMMITS_MAX = 16;
+    /** To keep up with a burst, a commit that is far larger than that buffer anyway may grow by this fraction. */
+    private static final int BURST_DIVISOR = 4;
+
+    /** An evacuation reads all upper pages, so it takes on this fraction of the state at once. */
+    private static final int STATE_DIVISOR = 16;
+
+    /** Without changes, compaction gives up after this many attempts in a row that have freed nothing. */
+    private static final int INEFFECTIVE_ATTEMPTS_MAX = 16;
 
     private final StateFile file;
     private final MVStore store;
-    private final Map<StateTable, MVMap<String, byte[]>> tables;
+    private final Collection<MVMap<String, byte[]>> tables;
 
-    /** The position at which the full rewrite continues; null if none is in progress. */
-    private @Nullable RowPosition walk;
+    private @Nullable ChunkEvacuation evacuation;
 
-    private int ineffectiveCommits;
+    /** The smallest sum of the file's size and its chunks in use since the last change. */
+    private long smallestBytes = Long.MAX_VALUE;
+
+    private int ineffectiveAttempts;
     private boolean isWorthwhile;
 
-    StateFileCompactor(StateFile file, MVStore store, Map<StateTable, MVMap<String, byte[]>> tables) {
+    StateFileCompactor(StateFile file, MVStore store, Collection<MVMap<String, byte[]>> tables) {
         this.file = file;
         this.store = store;
         this.tables = tables;
     }
 
     /** Performs one compaction step if needed. Call after the commit's changes have been written to the maps. */
-    void beforeCommit() {
+    void beforeCommit(boolean hasChanges, long freeDiskBytes) throws DamagedStateException {
+        int changedBytes = hasChanges ? store.getUnsavedMemory() : 0;
+        if (evacuation != null && evacuation.isSearched()) {
+            evacuation.finish();
+            evacuation = null;
+        }
         StateFileUsage use = file.usage();
         if (!use.isLarge()) {
-            walk = null;
+            evacuation = null;
             return;
         }
-        int changedBytes = store.getUnsavedMemory();
-        if (changedBytes > 0 && !use.isUrgent()) {
-            // Later commits will reuse the free space, and a chunk gets cheaper to rewrite the longer it waits.
-            if (use.isSparse()) {
-                store.compact(100, Math.min(movedBytesMax(use.excess()), Math.max(MOVED_BYTES_MIN, changedBytes)));
+        // Otherwise later commits will reuse the free space, and a chunk gets cheaper to move the longer it waits.
+        boolean eager = !hasChanges || use.isUrgent();
+        // A commit that fits into no gap would only put the last chunks at the end again.
+        long gapBytes = eager && use.hasHole(changedBytes) ? (file.largestGap() - changedBytes) / 2 : 0;
+        boolean shrinks = gapBytes >= MOVED_BYTES_MIN;
+        long wanted = shrinks ? gapBytes : use.excess() / 4;
+        long limit = Math.max(
+                eager ? MOVED_BYTES_MAX : Math.min(MOVED_BYTES_MAX, changedBytes), changedBytes / BURST_DIVISOR);
+        long budget = Math.max(MOVED_BYTES_MIN, Math.min(wanted, limit));
+
+        if (evacuation == null) {
+            // The chosen chunks are freed only at the end, and their copies need room until then.
+            long liveBytes = Math.min(Math.max(budget / 2, use.state() / STATE_DIVISOR), freeDiskBytes / 8);
+            List<SFChunk> chosen = new ArrayList<>();
+            if (eager ? use.excess() > 0 : use.isSparse()) {
+                chosen.addAll(firstOf(emptiestChunks(), liveBytes));
             }
-            return;
+            if (shrinks) {
+                chosen.addAll(firstOf(lastChunks(), liveBytes));
+            }
+            evacuation = chosen.isEmpty() ? null : new ChunkEvacuation(file, chosen, tables);
         }
-        // MVStore never chooses a chunk beyond the budget. After a burst, the blocks of the undo log would keep all
-        // large chunks in use.
-        if (use.isSparse() && file.compactLargeChunk(MOVED_BYTES_MAX)) {
-            return;
-        }
-        if (use.excess() > 0 || use.hasHole()) {
-            store.compact(100, movedBytesMax(use.excess()));
-        }
-        if (use.excess() <= 0 && (walk != null || use.hasHole())) {
-            walk = rewriteFrom(walk == null ? RowPosition.START : walk, movedBytesMax(use.free()));
+        if (evacuation != null) {
+            evacuation.step(budget);
         }
     }
 
-    private static int movedBytesMax(long wastedBytes) {
-        return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, wastedBytes / 4));
+    private Stream<SFChunk> emptiestChunks() {
+        return file.chunksInUse()
+                .filter(chunk -> StateFileUsage.fillOf(chunk) < StateFileUsage.TOLERATED_FILL)
+                .sorted(Comparator.comparingDouble(StateFileUsage::fillOf));
     }
 
-    /**
-     * Rewrites about {@code bytesMax} bytes of rows. Returns the position to continue at, or null at the end of the
-     * state.
-     */
-    private @Nullable RowPosition rewriteFrom(RowPosition from, int bytesMax) {
-        long bytes = 0;
-        for (StateTable table : StateTable.STORED) {
-            if (table.compareTo(from.table()) < 0) {
-                continue;
-            }
-            MVMap<String, byte[]> map = Objects.requireNonNull(tables.get(table));
-            Cursor<String, byte[]> rows = map.cursor(table == from.table() ? from.key() : null);
-            while (rows.hasNext()) {
-                String key = rows.next();
-                if (bytes > bytesMax) {
-                    return new RowPosition(table, key);
-                }
-                map.put(key, rows.getValue());
-                bytes += key.length() + rows.getValue().length;
-            }
+    private Stream<SFChunk> lastChunks() {
+        return file.chunksInUse().sorted(Comparator.comparingLong(chunk -> -chunk.block));
+    }
+
+    /** Takes chunks until they have this many live bytes. The last one may be of any size, so that small ones cannot starve it. */
+    private static List<SFChunk> firstOf(Stream<SFChunk> chunks, long liveBytes) {
+        List<SFChunk> taken = new ArrayList<>();
+        long missing = liveBytes;
+        for (Iterator<SFChunk> next = chunks.iterator(); missing >= 0 && next.hasNext(); ) {
+            SFChunk chunk = next.next();
+            taken.add(chunk);
+            missing -= chunk.maxLenLive;
         }
-        return null;
+        return taken;
     }
 
-    /**
-     * Decides whether further compaction is worthwhile.
-     *
-     * @param sizeBefore the file size before a compaction-only commit; -1 if the commit contained changes
-     */
-    void afterCommit(long sizeBefore) {
-        ineffectiveCommits = file.size() == sizeBefore && walk == null ? ineffectiveCommits + 1 : 0;
+    /** Decides whether further compaction is worthwhile. */
+    void afterCommit(boolean hadChanges) {
         StateFileUsage use = file.usage();
+        if (hadChanges || use.file() + use.inUse() < smallestBytes) {
+            smallestBytes = use.file() + use.inUse();
+            ineffectiveAttempts = 0;
+        } else if (evacuation == null || evacuation.isSearched()) {
+            ineffectiveAttempts++;
+        }
         // MVStore counts replaced rows as dead only one commit later, so the live size is accurate only after a commit
         // that contained no changes.
-        boolean isKnown = sizeBefore >= 0;
-        isWorthwhile = ineffectiveCommits < INEFFECTIVE_COMMITS_MAX && (isKnown ? use.isLarge() : !use.isSmall());
+        isWorthwhile = ineffectiveAttempts < INEFFECTIVE_ATTEMPTS_MAX && (hadChanges ? !use.isSmall() : use.isLarge());
     }
 
     /** Whether another commit may shrink the file. */
     boolean isWorthwhile() {
         return isWorthwhile;
-    }
-
-    /**
-     * A position in the state.
-     *
-     * @param key null for the first key of the table
-     */
-    private record RowPosition(StateTable table, @Nullable String key) {
-        static final RowPosition START = new RowPosition(StateTable.values()[0], null);
     }
 }

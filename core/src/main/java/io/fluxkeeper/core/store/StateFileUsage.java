@@ -19,6 +19,13 @@ record StateFileUsage(long file, long state, long inUse, long free) {
     /** Files up to this size are never compacted. */
     private static final long SMALL_BYTES_MAX = 1 << 20;
 
+    /** Chunks that are this full are not worth compacting. */
+    static final double TOLERATED_FILL = 0.8;
+
+    static double fillOf(SFChunk chunk) {
+        return (double) chunk.maxLenLive / chunk.len / BLOCK_BYTES;
+    }
+
     static StateFileUsage of(long file, Collection<SFChunk> chunks) {
         long state = 0;
         long inUse = 0;
@@ -51,19 +58,16 @@ record StateFileUsage(long file, long state, long inUse, long free) {
         return file > 2 * state + state / 2;
     }
 
-    /**
-     * The bytes of obsolete rows in chunks that are still in use, minus a tolerated amount. The tolerated amount is a
-     * quarter of the size of the live rows, so the result may be negative.
-     */
+    /** The bytes of obsolete rows in chunks that are still in use, beyond {@link #TOLERATED_FILL}. May be negative. */
     long excess() {
-        return inUse - state - state / 4;
+        return inUse - (long) (state / TOLERATED_FILL);
     }
 
     /**
-     * Whether the file has more free space than live data. MVStore truncates free space at the end of the file, so this
-     * free space must lie before chunks that are still in use.
+     * Whether the free space, less what two commits of this size will take, is more than half of the live size. MVStore truncates free
+     * space at the end of the file, so it must lie before chunks that are still in use.
      */
-    boolean hasHole() {
-        return free > state;
+    boolean hasHole(long commitBytes) {
+        return free - 2 * commitBytes > state / 2;
     }
 }

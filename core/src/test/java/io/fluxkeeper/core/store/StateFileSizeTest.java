@@ -13,6 +13,8 @@ import io.fluxkeeper.core.state.StateDigest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -120,27 +122,63 @@ class StateFileSizeTest {
         }
     }
 
-    /** Each commit has 10 MB of undo blocks that stay, which is more than compaction usually moves, and 30 MB that the next one replaces. */
+    /** Each chunk of the burst has 28 MB of undo blocks that stay, which is more than any write buffer, and 56 MB that the next one replaces. */
     @Test
-    void largeChunksThatOnlyTheUndoLogKeepsAreCompacted(@TempDir Path directory) throws IOException {
+    void chunksOfAnySizeAreCompacted(@TempDir Path directory) throws IOException {
         String block = "v".repeat(250_000);
         MvStateStores stores = new MvStateStores(new DiskFiles(directory), new PeerId(1));
         try (StateStore store = stores.open(stores.receive().finish(StateStoreContract.meta(0)))) {
-            int commits = 10;
+            int commits = 3;
+            int blocks = 112;
             for (int commit = 0; commit < commits; commit++) {
-                for (int row = 0; row < 120; row++) {
+                for (int row = 0; row < 2 * blocks; row++) {
                     store.stage(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, block)));
                 }
-                for (int row = 0; row < 40; row++) {
+                for (int row = 0; row < blocks; row++) {
                     store.stage(delta(++zxid, put(StateTable.UNDO, "u" + (10_000 + zxid), block)));
                 }
                 store.commit();
             }
+            for (int row = 0; row < 2 * blocks; row++) {
+                store.stage(delta(++zxid, remove(StateTable.ZNODES, "/row-" + row)));
+            }
 
             commitWhileItHelps(store);
 
-            assertThat(Files.size(directory.resolve(store.fileName())))
-                    .isLessThan(3 * (30_000_000L + commits * 10_000_000L));
+            assertThat(Files.size(directory.resolve(store.fileName()))).isLessThan(commits * 28_000_000L * 5 / 2);
+            List<Integer> lengths = new ArrayList<>();
+            store.load((table, key, value) -> lengths.add(value.length));
+            assertThat(lengths).hasSize(commits * blocks).allMatch(length -> length >= block.length());
+        }
+    }
+
+    /** The rows that stay are spread over one chunk, which is larger than a commit may move. */
+    @Test
+    void aFileShrinksUnderWritesAndIsThenLeftAlone() throws IOException {
+        int rows = 40_000;
+        int kept = rows / 4;
+        try (StateStore store = empty()) {
+            write(
+                    store,
+                    IntStream.range(0, rows)
+                            .mapToObj(row -> put(StateTable.ZNODES, "/row-" + (rows + row), value()))
+                            .toList(),
+                    rows);
+            write(
+                    store,
+                    IntStream.range(0, rows)
+                            .filter(row -> row % 400 >= 100)
+                            .mapToObj(row -> remove(StateTable.ZNODES, "/row-" + (rows + row)))
+                            .toList(),
+                    kept);
+            List<StateChange> trickle = Collections.nCopies(40, put(StateTable.ZNODES, "/busy", value()));
+
+            write(store, trickle, 1);
+            long before = files.bytesWritten();
+            write(store, trickle, 1);
+
+            assertThat(fileBytes(store)).isLessThan(3L * kept * ROW_BYTES);
+            assertThat((files.bytesWritten() - before) / trickle.size()).isLessThan(50_000);
         }
     }
 
