@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.Page;
@@ -50,9 +51,10 @@ final class ChunkEvacuation {
         return remainingTables.isEmpty();
     }
 
-    /** Moves the few remaining pages, which belong to MVStore's own maps. */
-    void finish() {
-        file.rewrite(chunks.values());
+    /** Moves the few remaining pages, which belong to MVStore's own maps. Returns the ids of the chunks. */
+    Set<Integer> finish(int bytesMax) {
+        file.rewrite(chunks.values(), bytesMax);
+        return chunks.keySet();
     }
 
     /** Reads and rewrites pages of about this size. */

@@ -77,6 +77,7 @@ final class MvStateStore implements StateStore {
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
     private int pins;
     private boolean damageFound;
+    private boolean compactionMetDamage;
 
     private MvStateStore(FileSystemPort files, StateFile file, Closeable lock, String fileName, PeerId peer) {
         this.files = files;
@@ -89,7 +90,7 @@ final class MvStateStore implements StateStore {
             tables.put(table, openMap(store, table.name()));
         }
         this.metaMap = openMap(store, META_MAP);
-        this.compactor = new StateFileCompactor(file, store, tables.values());
+        this.compactor = new StateFileCompactor(files, file, store, tables.values());
     }
 
     /** Opens an existing state file. */
@@ -238,7 +239,6 @@ final class MvStateStore implements StateStore {
     public void commit() throws IOException {
         StateMeta next = pending.meta();
         if (next != null || needsCompaction()) {
-            long freeDiskBytes = files.freeBytes();
 
             try {
                 scans.removeIf(MvRowScan::isOver);
@@ -246,14 +246,33 @@ final class MvStateStore implements StateStore {
                 readers.removeIf(SpoolingPin::isClosed);
                 readers.forEach(reader -> reader.beforeCommit(
                         store.getUnsavedMemory(), file.usage().state()));
-                if (pins == 0) { // compaction cannot free space while a version is pinned
-                    compactor.beforeCommit(next != null, freeDiskBytes);
+                if (mayCompact()) {
+                    compact(next != null);
                 }
                 writeMeta(next == null ? meta : next);
             } catch (RuntimeException | AssertionError failure) {
                 throw writeError(failure);
             }
             compactor.afterCommit(next != null);
+            damageFound |= compactionMetDamage;
+        }
+    }
+
+    /** Compaction cannot free space while a version is pinned. */
+    private boolean mayCompact() {
+        return pins == 0 && !compactionMetDamage;
+    }
+
+    /** Damage that only compaction meets must not fail the checkpoint, because the disk may have no room for a new file yet. */
+    private void compact(boolean hasChanges) throws IOException {
+        try {
+            compactor.beforeCommit(hasChanges);
+        } catch (DamagedStateException | RuntimeException | AssertionError failure) {
+            IOException reason = writeError(failure);
+            if (!(reason instanceof DamagedStateException)) {
+                throw reason;
+            }
+            compactionMetDamage = true;
         }
     }
 
@@ -264,7 +283,7 @@ final class MvStateStore implements StateStore {
 
     @Override
     public boolean needsCompaction() {
-        return pins == 0 && compactor.isWorthwhile();
+        return mayCompact() && compactor.isWorthwhile();
     }
 
     /**

@@ -208,11 +208,11 @@ final class StateFile extends RandomAccessStore {
         return largest * BLOCK_BYTES;
     }
 
-    /** Adds all live pages of these chunks to the next commit, including those of MVStore's own maps. */
-    void rewrite(Collection<SFChunk> evacuated) {
+    /** Adds all live pages of these chunks to the next commit, including those of MVStore's own maps. Skips the chunks that exceed the limit. */
+    void rewrite(Collection<SFChunk> evacuated, int bytesMax) {
         chosen = evacuated;
         try {
-            compact(ANY_FILL_PERCENT, Integer.MAX_VALUE);
+            compact(ANY_FILL_PERCENT, bytesMax);
         } finally {
             chosen = List.of();
         }

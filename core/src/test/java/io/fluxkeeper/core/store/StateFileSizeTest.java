@@ -11,6 +11,7 @@ import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.state.StateDigest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -180,6 +181,74 @@ class StateFileSizeTest {
             assertThat(fileBytes(store)).isLessThan(3L * kept * ROW_BYTES);
             assertThat((files.bytesWritten() - before) / trickle.size()).isLessThan(50_000);
         }
+    }
+
+    @Test
+    void aCrashAfterAnyStepOfCompactionLosesNoRow() throws IOException {
+        for (int steps = 1; steps <= 8; steps++) {
+            String name;
+            long digest;
+            try (StateStore store = mostlyDeleted()) {
+                name = store.fileName();
+                digest = digestOf(store);
+                for (int step = 0; step < steps; step++) {
+                    store.commit();
+                }
+            }
+            files.crash(random);
+
+            try (StateStore store = new MvStateStores(files, new PeerId(1)).open(name)) {
+                assertThat(digestOf(store)).as("after %d steps", steps).isEqualTo(digest);
+            }
+            files.delete(name);
+        }
+    }
+
+    @Test
+    void damageThatOnlyCompactionMeetsIsReportedAndFailsNoCheckpoint() throws IOException {
+        try (StateStore store = mostlyDeleted()) {
+            try (FileSystemPort.OpenFile file = files.open(store.fileName())) {
+                file.write(STATE_BYTES / 4, ByteBuffer.allocate((int) STATE_BYTES / 2));
+            }
+
+            write(store, Collections.nCopies(10, put(StateTable.SESSIONS, "1", "session")), 1);
+
+            assertThat(store.pollDamage()).isTrue();
+            assertThat(store.needsCompaction()).isFalse();
+        }
+    }
+
+    @Test
+    void compactionWaitsUntilTheDiskHasRoomForTheCopies() throws IOException {
+        try (StateStore store = mostlyDeleted()) {
+            long before = fileBytes(store);
+            files.setFreeBytes(STATE_BYTES / 5);
+            commitWhileItHelps(store);
+            assertThat(fileBytes(store)).isBetween(before, before + 100_000);
+
+            files.setFreeBytes(10 * STATE_BYTES);
+            overwrite(store, 1);
+            commitWhileItHelps(store);
+            assertThat(fileBytes(store)).isLessThan(STATE_BYTES * 3 / 4);
+        }
+    }
+
+    /** A quarter of the rows is left, in runs that are spread over one chunk. */
+    private StateStore mostlyDeleted() throws IOException {
+        StateStore store = filled();
+        for (int row = 0; row < ROWS; row++) {
+            if (row % 200 >= 50) {
+                store.stage(delta(++zxid, remove(StateTable.ZNODES, "/row-" + row)));
+            }
+        }
+        store.commit();
+        return store;
+    }
+
+    private static long digestOf(StateStore store) throws IOException {
+        StateDigest digest = new StateDigest();
+        digest.accept(store.read(StateTable.ZNODES, "", Integer.MAX_VALUE));
+        return digest.value();
     }
 
     /** The remaining rows are at the end of the file, in chunks that are fully in use. */
