@@ -268,7 +268,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         String gone = peer.removedNote();
         String known = gone.isEmpty() ? present.whyNotServing() : gone;
         String unsafeRecovery = peer.recoveryNote();
-        String reason = !known.isEmpty() ? known : !unsafeRecovery.isEmpty() ? unsafeRecovery : note;
+        String cause = unsafeRecovery.isEmpty() ? peer.voterTracker.missingQuorumNote() : unsafeRecovery;
+        String reason = !known.isEmpty() ? known : !cause.isEmpty() ? cause : note;
         return reason.isEmpty() ? peer.voterTracker.missingMembersNote() : reason;
     }
 

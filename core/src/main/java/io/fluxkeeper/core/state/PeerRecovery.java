@@ -199,7 +199,7 @@ public final class PeerRecovery {
             return membership;
         }
         JointConfig members = membership.members();
-        if (members != null && !canReachQuorum(members, configured, membership.hasMemberList())) {
+        if (members != null && membership.lacksQuorumAmong(configured) && !membership.hasReplacedSomeOf(configured)) {
             journal.found(
                     Finding.QUORUM_NOT_CONFIGURED,
                     "The configured peers cannot form a majority",
@@ -223,15 +223,6 @@ public final class PeerRecovery {
         }
         EnsembleFile.write(files, membership);
         return membership;
-    }
-
-    /**
-     * Whether this peer knows the addresses of a quorum.
-     *
-     * @param hasMemberList whether the state has a member list with addresses
-     */
-    private static boolean canReachQuorum(JointConfig members, SortedSet<PeerId> configured, boolean hasMemberList) {
-        return hasMemberList || members.quorum().isReachedBy(configured);
     }
 
     /**

@@ -153,6 +153,30 @@ public abstract class MembershipChangeContract {
         commit(cluster, "b");
     }
 
+    @Test
+    void peerThatKnowsTheNewVotersButNotTheirAddressesSaysWhyItDoesNotServe() {
+        BroadcastCluster cluster = serving(5, 3);
+        write(cluster, peers(1, 4, 5), 2, 3);
+        for (int id : List.of(4, 5)) {
+            restart(cluster, peers(1, 2, 3, 4, 5), id);
+            write(cluster, peers(1, 4, 5), id);
+        }
+        cluster.crash(cluster.host(1));
+        cluster.runUntil("the change is complete", () -> settled(cluster, peers(1, 4, 5), 2, 4, 5));
+        cluster.crash(cluster.host(4));
+        cluster.crash(cluster.host(5));
+        restart(cluster, peers(1, 2, 3), 1);
+        cluster.runUntil("1 has learned the voters", () -> settled(cluster, peers(1, 4, 5), 1));
+        cluster.crash(cluster.host(2));
+        cluster.crash(cluster.host(3));
+
+        restart(cluster, peers(1, 2, 3), 1);
+        cluster.ticks(100);
+
+        assertThat(cluster.host(1).status().note())
+                .contains("lacks a majority of the peers 1, 4, 5", "List all members in --ensemble");
+    }
+
     /** The new voters need only the entries from before the change, so a majority of the old ones must commit nothing later. */
     @Test
     void aWriteDuringTheJointConfigurationIsNotCommittedEarlyByTheOldVoters() {

@@ -85,6 +85,27 @@ class EnsembleFileTest {
         start(true, 1).close();
     }
 
+    @Test
+    void peerThatLearnedNewVotersBeforeTheMemberListStartsWithItsOldFlags() throws IOException {
+        JointConfig initial = JointConfig.initial(peers(1, 2, 3));
+        try (StartedPeer peer = start(false, 1, 2, 3)) {
+            peer.found();
+        }
+        for (JointConfig learned : List.of(
+                initial.enterJoint(new VoterSet(7, 1, peers(1, 4, 5))),
+                initial.commit(new VoterSet(7, 1, peers(1, 4, 5))),
+                initial.commit(new VoterSet(7, 2, peers(2, 4, 5))))) {
+            try (StartedPeer peer = start(false, 1, 2, 3)) {
+                peer.append(
+                        new DurableRecord.MembershipUpdate(peer.log().memory().with(learned)));
+            }
+            try (StartedPeer peer = start(false, 1, 2, 3)) {
+                assertThat(peer.log().memory().members()).isEqualTo(learned);
+            }
+            assertThatThrownBy(() -> start(false, 1)).hasMessageContaining("cannot form a majority");
+        }
+    }
+
     /** The member list has the addresses and is more recent than any command line. */
     @Test
     void storedMemberListOverridesTheConfiguredPeers() throws IOException {

@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,7 +84,7 @@ final class CheckCommand extends Tool {
         }
         Map<String, HostPort> ports = ports(config);
         requireDistinct(ports);
-        checkDirectories(config);
+        checkDirectories(config, out);
         checkAudit(text.get(ConfigKey.AUDIT), config.data());
         checkCredentials(config);
         if (config.tls() == null && text.has(ConfigKey.TLS_CERTIFICATE)) {
@@ -143,7 +144,7 @@ final class CheckCommand extends Tool {
                 || !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
     }
 
-    private static void checkDirectories(ServerConfig config) {
+    private static void checkDirectories(ServerConfig config, TerminalOutput out) {
         Path journal = config.journalDirectory();
         requireWritable(ConfigKey.DATA, config.data());
         if (journal != null) {
@@ -155,7 +156,7 @@ final class CheckCommand extends Tool {
                 SplitDirectories.check(data, journal);
                 Restoration.requireFinished(data);
                 AlgorithmFile.check(data, config.consensus());
-                requireMajority(config, EnsembleFile.readIfIntact(data));
+                checkMajority(config, EnsembleFile.readIfIntact(data), out);
             }
             Path logged = journal == null ? config.data() : journal;
             PeerId writer = Files.exists(logged) ? JournalRecovery.writerOf(new DiskFiles(logged)) : null;
@@ -172,16 +173,19 @@ final class CheckCommand extends Tool {
         }
     }
 
-    private static void requireMajority(ServerConfig config, PersistedMembership stored) {
+    private static void checkMajority(ServerConfig config, PersistedMembership stored, TerminalOutput out) {
         JointConfig members = stored.members();
+        Set<PeerId> configured = config.ensemble().keySet();
         boolean acceptsLoss = config.acceptLoss() && !stored.lossAccepted();
-        if (members != null
-                && !stored.hasMemberList()
-                && !acceptsLoss
-                && !members.quorum().isReachedBy(config.ensemble().keySet())) {
-            throw new ConfigException("ensemble: " + config.data() + " needs a majority of the peers "
-                    + members.describe() + "; list all members");
+        if (members == null || acceptsLoss || !stored.lacksQuorumAmong(configured)) {
+            return;
         }
+        String problem = "ensemble: " + config.data() + " needs a majority of the peers " + members.describe()
+                + "; list all members";
+        if (!stored.hasReplacedSomeOf(configured)) {
+            throw new ConfigException(problem);
+        }
+        out.println("warning: " + problem + ", unless a listed peer can supply the member list");
     }
 
     private static void checkAudit(AuditTarget audit, Path data) {

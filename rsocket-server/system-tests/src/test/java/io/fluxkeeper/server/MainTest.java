@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -287,6 +289,20 @@ class MainTest {
         assertThat(check(yaml)).isEqualTo(2);
 
         assertThat(text(err)).contains(message).hasLineCount(1);
+    }
+
+    @Test
+    void checkWarnsIfAChangeOfMembersHasLeftTheConfiguredPeersInAMinority() throws IOException {
+        List<PeerId> ids = Stream.of(1, 2, 3).map(PeerId::new).toList();
+        VoterSet changed = new VoterSet(7, 1, new TreeSet<>(List.of(new PeerId(1), new PeerId(4), new PeerId(5))));
+        EnsembleFile.write(
+                new DiskFiles(directory),
+                PersistedMembership.NONE.with(JointConfig.initial(ids).commit(changed)));
+
+        assertThat(check("{data: DIR}", "--id", "1", "--ensemble", "1=127.0.0.1:1:2,2=127.0.0.1:3:4,3=127.0.0.1:5:6"))
+                .isZero();
+
+        assertThat(text(out)).containsPattern("warning: ensemble: .* needs a majority of the peers 1, 4, 5");
     }
 
     @Test

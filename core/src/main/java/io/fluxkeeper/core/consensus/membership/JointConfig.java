@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The voting configuration for joint consensus. A decision needs a majority of the committed configuration and, during
@@ -42,6 +43,12 @@ public record JointConfig(VoterSet committed, List<VoterSet> proposed) {
     /** Commits {@code next}, which supersedes all older configurations. */
     public JointConfig commit(VoterSet next) {
         return merge(new JointConfig(next, List.of()));
+    }
+
+    /** Whether the voters of a committed or proposed membership change lack any of these peers. */
+    boolean hasChangeWithoutSomeOf(Collection<PeerId> peers) {
+        return Stream.concat(Stream.of(committed), proposed.stream())
+                .anyMatch(set -> set.number() > 0 && !set.peers().containsAll(peers));
     }
 
     public Quorum quorum() {

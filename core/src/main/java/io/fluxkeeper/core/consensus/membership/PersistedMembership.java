@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,20 @@ public record PersistedMembership(
     /** Whether a member list is stored and {@code self} needs other voters to form a quorum. */
     public boolean listsVotersOtherThan(PeerId self) {
         return hasMemberList && members != null && !members.quorum().isReachedWhere(self::equals);
+    }
+
+    /** Whether neither {@code --ensemble} nor a member list has the addresses of a quorum. */
+    public boolean lacksQuorumAmong(Set<PeerId> configured) {
+        return members != null && !hasMemberList && !members.quorum().isReachedBy(configured);
+    }
+
+    /**
+     * Whether a change of members has replaced some of the configured peers, so that {@code --ensemble} may be outdated without being
+     * a mistake. A peer that missed the change learns the voters before it receives the member list, and a removed peer may never
+     * receive that list.
+     */
+    public boolean hasReplacedSomeOf(Set<PeerId> configured) {
+        return members != null && configured.size() > 1 && members.hasChangeWithoutSomeOf(configured);
     }
 
     /** Returns a copy with {@code hasMemberList} set to true. */

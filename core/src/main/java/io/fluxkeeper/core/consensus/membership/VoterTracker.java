@@ -99,6 +99,16 @@ public final class VoterTracker {
                 || theirs.committed().equals(ours.committed());
     }
 
+    /** Says that this peer knows too few addresses to take part in an election; empty if it knows enough. */
+    public String missingQuorumNote() {
+        JointConfig members = persisted.members();
+        return members == null || ensemble.hasMemberList() || !persisted.lacksQuorumAmong(ensemble.peers())
+                ? ""
+                : "this peer has no member list yet, and its --ensemble lacks a majority of the peers "
+                        + members.describe() + ". List all members in --ensemble, or stop this peer if it was removed."
+                        + " If the other members are permanently lost, start once with --accept-loss";
+    }
+
     /** A warning about members that are missing from this peer's {@code --ensemble}; empty if there are none. */
     public String missingMembersNote() {
         JointConfig members = persisted.members();

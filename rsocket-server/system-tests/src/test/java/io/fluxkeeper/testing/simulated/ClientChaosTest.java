@@ -16,6 +16,12 @@ class ClientChaosTest {
         ClientChaos.run(Integer.getInteger("simulated.from", 1), Integer.getInteger("simulated.seeds", 8));
     }
 
+    @Test
+    @Timeout(300)
+    void aPeerThatWasRemovedWhileItWasDownCanRestart() {
+        ClientChaos.run(386, 1);
+    }
+
     /** In these seeds, the leader's only link to a quorum trickles, while the followers have a sound one. */
     @ParameterizedTest
     @ValueSource(ints = {126, 291})
