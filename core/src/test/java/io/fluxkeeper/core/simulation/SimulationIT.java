@@ -172,6 +172,11 @@ class SimulationIT {
     }
 
     @Test
+    void readOnlyConnectionSeesARestoredBackupBeforeTheFirstTransaction() {
+        new Simulation(CONSENSUS, RecipeMix.FIRST_SEED + Restores.FIRST_SEED + 14).run();
+    }
+
+    @Test
     void everyKindOfOperationSucceedsInSomeRun() {
         Set<Class<?>> missing = kindsOf(Operation.class).collect(Collectors.toCollection(HashSet::new));
         for (int run = 1; run <= 50 && !missing.isEmpty(); run++) {

@@ -1,20 +1,35 @@
 package io.fluxkeeper.core.simulation.check;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.membership.InitialState;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** I1, I11 and I12: every field of a read result matches the model's tree at the result's zxid. */
 public final class Reads implements Checker {
     private final Model model;
 
+    /** The zxids of restored backups, which a read-only connection can show before any peer has applied a transaction. */
+    private final Set<Zxid> restored = new HashSet<>();
+
     public Reads(Model model) {
         this.model = model;
+    }
+
+    @Override
+    public void started(PeerId peer, RecoveredLog log) {
+        if (InitialState.of(log) != null) {
+            restored.add(log.base());
+        }
     }
 
     @Override
@@ -26,7 +41,7 @@ public final class Reads implements Checker {
             return;
         }
         Zxid zxid = reply.zxid();
-        if (zxid.isAfter(model.last())) {
+        if (zxid.isAfter(model.last()) && !(call.session() == null && restored.contains(zxid))) {
             throw new Violation("reads", "%s shows what nobody applied", call);
         }
         if (isClosed(call, zxid)) {
