@@ -89,12 +89,12 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         if (path.charAt(0) != '/') {
             return "a path must start with /: " + quoted(path);
         }
+        if (isPlain(path)) {
+            return null;
+        }
         int segmentStart = 1;
         for (int i = 1; i < path.length(); i++) {
             char c = path.charAt(i);
-            if (c >= ' ' && c <= '~' && c != '/') {
-                continue; // most characters need only this one test
-            }
             if (c == '/') {
                 String error = validateSegment(path, segmentStart, i);
                 if (error != null) {
@@ -106,6 +106,22 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
             }
         }
         return path.length() == 1 ? null : validateSegment(path, segmentStart, path.length());
+    }
+
+    /**
+     * Whether an absolute path is printable ASCII, and none of its segments is empty or starts with a dot. Every peer validates every
+     * path, and a loop without calls compiles to much faster code than the full check.
+     */
+    private static boolean isPlain(String path) {
+        char previous = '/';
+        for (int i = 1; i < path.length(); i++) {
+            char c = path.charAt(i);
+            if ((c <= '/' || c > '~') && (c < ' ' || c > '~' || previous == '/' && c >= '.')) {
+                return false;
+            }
+            previous = c;
+        }
+        return previous != '/';
     }
 
     private static @Nullable String validateSegment(String path, int start, int end) {

@@ -2,7 +2,9 @@ package io.fluxkeeper.core.znode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +38,24 @@ class ZnodePathTest {
             assertThat(ZnodePath.of("/" + allowed).name()).isEqualTo(String.valueOf(allowed));
         }
         assertThat(ZnodePath.of("/.a/..b/a.").name()).isEqualTo("a.");
+    }
+
+    /** The alphabet has a character on each side of every bound in the check for plain paths. */
+    @Test
+    void acceptsExactlyTheValidShortPaths() {
+        List<String> paths = List.of("/");
+        for (int length = 1; length <= 4; length++) {
+            paths = paths.stream()
+                    .flatMap(path -> "\u001f -./0~\u007f\u00e4".chars().mapToObj(c -> path + (char) c))
+                    .toList();
+            for (String path : paths) {
+                boolean valid = path.matches("(/(?!\\.\\.?(/|$))[ -.0-~\u00e4]+)+");
+
+                assertThat(catchThrowable(() -> ZnodePath.of(path)) == null)
+                        .as(path)
+                        .isEqualTo(valid);
+            }
+        }
     }
 
     @Test
