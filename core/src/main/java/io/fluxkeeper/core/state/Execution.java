@@ -146,10 +146,10 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         ZnodePath purged = outcome.plan == null ? null : outcome.plan.purged();
         if (purged != null) {
             undo.purge(purged);
-            log.restart(zxid, entry, changes, StateRows::hashOfChanges, rows);
+            log.restart(zxid, entry, changes, rows::hashOfAppended, rows);
         } else if (!changes.isEmpty()) {
             boolean includeHistory = sessions.settings().semanticsVersion() >= SemanticsVersion.HISTORY_IN_CHANGES;
-            log.append(zxid, includeHistory ? entry : null, changes, StateRows::hashOfChanges, rows);
+            log.append(zxid, includeHistory ? entry : null, changes, rows::hashOfAppended, rows);
         }
         if (outcome.recordUnder != null && outcome.reply instanceof WriteReply reply) {
             sessions.record(outcome.recordUnder, reply, rows);

@@ -18,9 +18,6 @@ final class RowHash {
     private static final long FIRST = 0xbf58476d1ce4e5b9L;
     private static final long SECOND = 0x94d049bb133111ebL;
 
-    /** The hexadecimal digits in 64 bits. */
-    private static final int HEX_DIGITS = 16;
-
     private RowHash() {}
 
     static long ofKey(StateTable table, String key) {
@@ -35,20 +32,6 @@ final class RowHash {
 
     static long endOfKey(long hash, int length) {
         return mix(hash + length);
-    }
-
-    /** Like {@link #ofKey}, for a key of two numbers in 32 hexadecimal digits, without building the string. */
-    static long ofHexKey(StateTable table, long first, long second) {
-        return mix(withHex(withHex(seed(table), first), second) + 2 * HEX_DIGITS);
-    }
-
-    private static long withHex(long hash, long value) {
-        long with = hash;
-        for (int shift = Long.SIZE - 4; shift >= 0; shift -= 4) {
-            int digit = (int) (value >>> shift) & 0xf;
-            with = with(with, digit < 10 ? '0' + digit : 'a' - 10 + digit);
-        }
-        return with;
     }
 
     static long with(long hash, int character) {

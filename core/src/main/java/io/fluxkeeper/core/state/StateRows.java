@@ -35,6 +35,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     private static final int SCRATCH_BYTES_MAX = 1 << 16;
 
     private final BinaryWriter scratch = new BinaryWriter(1024);
+    private final KeyHashes keyHashes = new KeyHashes();
 
     /** The length of the most recently hashed value. */
     private int hashedBytes;
@@ -125,9 +126,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     @Override
     public void znodeRowPut(String path, boolean added, Znode znode) {
-        scratch.clear(SCRATCH_BYTES_MAX);
-        znode.writeTo(scratch);
-        changed(new StateChange(StateTable.ZNODES, path, znode::writeTo, scratch.size(), added));
+        changed(new StateChange(StateTable.ZNODES, path, znode::writeTo, znode.encodedBytes(), added));
     }
 
     @Override
@@ -147,7 +146,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     @Override
     public long replyAdded(SessionId id, long cxid, byte[] reply) {
-        long hash = RowHash.ofRow(RowHash.ofHexKey(StateTable.REPLIES, id.value(), cxid), reply, reply.length);
+        long hash = RowHash.ofRow(keyHashes.ofReply(id.value(), cxid), reply, reply.length);
         digest += hash;
         return hash;
     }
@@ -244,6 +243,11 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
      */
     static long hashOfChanges(String key, byte[] bytes, int from, int length) {
         return RowHash.ofPart(RowHash.ofKey(StateTable.CHANGES, key), bytes, from, length);
+    }
+
+    /** Like {@link #hashOfChanges}, but faster for the block that was named last. */
+    long hashOfAppended(String key, byte[] block, int from, int length) {
+        return RowHash.ofPart(keyHashes.ofBlock(key), block, from, length);
     }
 
     /**

@@ -423,6 +423,12 @@ public final class Znode {
         }
     }
 
+    /** The number of bytes that {@link #writeTo} writes. */
+    public int encodedBytes() {
+        int fixed = 1 + (isContainer() ? 5 : 6) * Long.BYTES + 5 * Integer.BYTES;
+        return fixed + PackedAcl.encodedBytes(acl) + heldBytes();
+    }
+
     /** @throws MalformedBytesException if the bytes are not exactly one encoded znode */
     public static Znode decode(byte[] encoded) {
         BinaryReader in = new BinaryReader(encoded);
