@@ -46,6 +46,9 @@ public final class SessionTable {
     private final BinaryWriter scratch = new BinaryWriter();
     private final TreeMap<SessionId, LiveSession> live = new TreeMap<>();
 
+    /** The live session that was looked up last. A write looks its session up several times, and so does the next write of a batch. */
+    private @Nullable LiveSession recent;
+
     /** Recently ended sessions, oldest first. */
     private final Map<SessionId, EndedSession> ended = new LinkedHashMap<>();
 
@@ -109,7 +112,12 @@ public final class SessionTable {
 
     /** Returns null if there is no such session. */
     public @Nullable LiveSession get(SessionId id) {
-        return live.get(id);
+        LiveSession found = recent;
+        if (found == null || found.session().id().value() != id.value()) {
+            found = live.get(id);
+            recent = found;
+        }
+        return found;
     }
 
     public int size() {
@@ -145,7 +153,7 @@ public final class SessionTable {
      * @return the reply to give instead of applying the write; null to apply it and {@link #record} its reply
      */
     public @Nullable WriteReply checkWrite(Zxid zxid, WriteStamp stamp, long generation) {
-        LiveSession found = live.get(stamp.session());
+        LiveSession found = get(stamp.session());
         if (found == null) {
             WriteReply kept = recordedReply(stamp.session(), stamp.cxid());
             return kept != null ? kept : sessionExpired(zxid, stamp.session());
@@ -371,6 +379,7 @@ public final class SessionTable {
     public void end(Zxid zxid, SessionId id, Sink sink) {
         LiveSession gone = require(id);
         live.remove(id);
+        recent = null;
         sink.sessionRemoved(id, gone.hash);
         ReplyTable replies = gone.replies;
         replyBytes -= replies.charge();
@@ -439,7 +448,7 @@ public final class SessionTable {
     }
 
     private LiveSession require(SessionId id) {
-        return Invariant.present(live.get(id), "session %s does not exist", id);
+        return Invariant.present(get(id), "session %s does not exist", id);
     }
 
     private static @Nullable WriteReply decoded(byte @Nullable [] encoded) {

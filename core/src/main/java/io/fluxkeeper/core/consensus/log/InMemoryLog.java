@@ -266,9 +266,10 @@ public final class InMemoryLog {
         int blockEntries = Math.max(1, Math.min(BLOCK_ENTRIES_MAX, entriesKept / BLOCKS_MIN));
         long blockBytes = Math.min(BLOCK_BYTES_MAX, bytesKept / BLOCKS_MIN);
         if (deliveredCount >= blockEntries || deliveredCount > 0 && bytesNotPacked(deliveredCount) >= blockBytes) {
-            List<ReplicatedEntry> due = entries.subList(0, deliveredCount).stream()
-                    .map(SizedEntry::entry)
-                    .toList();
+            List<ReplicatedEntry> due = new ArrayList<>(deliveredCount);
+            for (int i = 0; i < deliveredCount; i++) {
+                due.add(entries.get(i).entry());
+            }
             int packedCount = packed.add(due, packed.end(base), blockEntries, blockBytes, rest);
             entries.subList(0, packedCount).clear();
         }
