@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.store;
 
 import io.fluxkeeper.core.Invariant;
-import io.fluxkeeper.core.binary.BinaryWriter;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +24,6 @@ final class PendingChanges {
     }
 
     private final Map<StateTable, Map<String, Pending>> changes = new EnumMap<>(StateTable.class);
-    private final BinaryWriter scratch = new BinaryWriter(1024);
     private @Nullable StateMeta meta;
     private long bytes;
 
@@ -83,7 +81,7 @@ final class PendingChanges {
             ofTable.forEach((key, pending) -> ordered.put(table.storedKey(key), pending));
             ordered.forEach((key, pending) -> {
                 StateValue value = pending.value;
-                sink.change(table, key, value == null ? null : StoredRow.encode(table, key, value, scratch));
+                sink.change(table, key, value == null ? null : StoredRow.encode(table, key, value, pending.bytes));
             });
             ofTable.clear();
         });

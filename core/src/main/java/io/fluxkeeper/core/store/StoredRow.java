@@ -13,21 +13,17 @@ final class StoredRow {
     /**
      * Encodes the value and prefixes it with its CRC.
      *
-     * @param scratch a reusable buffer, which this method clears first
+     * @param bytes the value's expected size; if it is exact, the value is copied only once
      */
-    static byte[] encode(StateTable table, String key, StateValue value, BinaryWriter scratch) {
-        scratch.clear();
-        scratch.writeInt(0);
-        value.writeTo(scratch);
-        scratch.setInt(0, RowCrc.of(table, key, scratch.array(), CRC_BYTES, scratch.size() - CRC_BYTES));
-        return scratch.toByteArray();
+    static byte[] encode(StateTable table, String key, StateValue value, int bytes) {
+        BinaryWriter out = new BinaryWriter(new byte[CRC_BYTES + bytes]).writeInt(0);
+        value.writeTo(out);
+        out.setInt(0, RowCrc.of(table, key, out.array(), CRC_BYTES, out.size() - CRC_BYTES));
+        return out.size() == out.array().length ? out.array() : out.toByteArray();
     }
 
     static byte[] encode(StateTable table, String key, byte[] value) {
-        BinaryWriter out = new BinaryWriter(CRC_BYTES + value.length);
-        return out.writeInt(RowCrc.of(table, key, value, 0, value.length))
-                .writeRaw(value, 0, value.length)
-                .toByteArray();
+        return encode(table, key, out -> out.writeRaw(value, 0, value.length), value.length);
     }
 
     /** Verifies the CRC and returns the value without it. */
