@@ -56,23 +56,34 @@ final class Comparison {
             for (int i = 1; i <= options.launches; i++) {
                 out.printf(Locale.ROOT, "%nLaunch %d of %d ...%n", i, options.launches);
                 floors.add(LatencyFloor.measure(group.directory()));
-                launches.add(launch(competitors));
+                launches.add(launch(competitors, i));
                 print(competitors.stream().map(ServiceSpec::name).toList(), launches, floors);
             }
         }
     }
 
-    private List<Result> launch(List<ServiceSpec> competitors) throws IOException, InterruptedException {
-        List<RunningService> contenders = new ArrayList<>();
+    /** The service that is set up last often measures lower, so every second launch reverses the order. */
+    private static <T> List<T> inOrderOf(int launch, List<T> services) {
+        List<T> ordered = new ArrayList<>(services);
+        if (launch % 2 == 0) {
+            Collections.reverse(ordered);
+        }
+        return ordered;
+    }
+
+    /** Returns the results in the order of the competitors. */
+    private List<Result> launch(List<ServiceSpec> competitors, int launch) throws IOException, InterruptedException {
+        List<RunningService> started = new ArrayList<>();
         try {
-            for (ServiceSpec competitor : competitors) {
-                contenders.add(RunningService.start(competitor, options));
+            for (ServiceSpec competitor : inOrderOf(launch, competitors)) {
+                started.add(RunningService.start(competitor, options));
             }
+            List<RunningService> contenders = inOrderOf(launch, started);
             List<Result> results = contenders.stream()
                     .map(contender -> new Result(contender.startCost(), new ArrayList<>()))
                     .toList();
             for (Options stage : stages) {
-                measure(stage, contenders);
+                measure(stage, started);
                 List<Long> rates = new ArrayList<>();
                 for (int i = 0; i < contenders.size(); i++) {
                     Launch measured = contenders.get(i).measured();
@@ -83,7 +94,7 @@ final class Comparison {
             }
             return results;
         } finally {
-            for (RunningService contender : contenders) {
+            for (RunningService contender : started) {
                 contender.close();
             }
         }

@@ -31,9 +31,10 @@ final class LoadChild implements AutoCloseable {
 
     /** @param main a class whose {@code main} calls {@link #run} */
     static LoadChild start(ServiceSpec service, String heap, Class<?> main) throws IOException {
+        // A heap that grows at a random moment would charge its page faults to the rounds of one service.
         Process process = new JavaProgram(
                         service.loadClassPath(),
-                        List.of("-Xmx" + heap),
+                        List.of("-Xmx" + heap, "-Xms" + heap, "-XX:+AlwaysPreTouch"),
                         main.getName(),
                         List.of(service.client().name()))
                 .start();
