@@ -16,6 +16,9 @@ final class LoadChild implements AutoCloseable {
     /** The prefix of every result line. */
     private static final String ANSWER = "load: ";
 
+    /** The most heap that is allocated at the start, however large the servers' heap is. */
+    private static final long TOUCHED_KIB_MAX = 512 << 10;
+
     /** The child's side: answers the lines of the input. */
     interface Service {
         void serve(Client client, BufferedReader input) throws IOException, InterruptedException;
@@ -31,15 +34,22 @@ final class LoadChild implements AutoCloseable {
 
     /** @param main a class whose {@code main} calls {@link #run} */
     static LoadChild start(ServiceSpec service, String heap, Class<?> main) throws IOException {
-        // A heap that grows at a random moment would charge its page faults to the rounds of one service.
         Process process = new JavaProgram(
                         service.loadClassPath(),
-                        List.of("-Xmx" + heap, "-Xms" + heap, "-XX:+AlwaysPreTouch"),
+                        heapOptions(heap),
                         main.getName(),
                         List.of(service.client().name()))
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "load-shutdown"));
         return new LoadChild(process);
+    }
+
+    /** A heap that grows at a random moment would charge its page faults to the rounds of one service. */
+    static List<String> heapOptions(String heap) {
+        int unit = heap.length() - 1;
+        long kibibytes = Long.parseLong(heap.substring(0, unit))
+                << (10 * "kmg".indexOf(Character.toLowerCase(heap.charAt(unit))));
+        return List.of("-Xmx" + heap, "-Xms" + Math.min(kibibytes, TOUCHED_KIB_MAX) + "k", "-XX:+AlwaysPreTouch");
     }
 
     /** In the child: runs the service, reports a failure to the parent, and exits. */

@@ -88,6 +88,12 @@ class ComparisonTest {
     }
 
     @Test
+    void loadGeneratorAllocatesItsHeapAtTheStartUnlessItIsLarge() {
+        assertThat(LoadChild.heapOptions("256m")).contains("-Xmx256m", "-Xms262144k");
+        assertThat(LoadChild.heapOptions("8G")).contains("-Xmx8G", "-Xms524288k");
+    }
+
+    @Test
     void protobufFieldsAreTaggedAndLengthPrefixed() {
         assertThat(new ProtobufMessage().add(1, 300).add(2, "ab").toBytes())
                 .containsExactly(0x08, 0xac, 0x02, 0x12, 2, 'a', 'b');
