@@ -40,7 +40,8 @@ public final class Barrier {
     }
 
     /**
-     * Arrives at the barrier and completes when it is open. A party that cancels or loses its session no longer counts.
+     * Arrives at the barrier and completes when it is open. A party that cancels or loses its session counts until the
+     * ensemble has deleted its znode.
      */
     public Mono<Void> pass(FluxkeeperClient client) {
         return Mono.defer(() -> {

@@ -151,22 +151,28 @@ class QueuesAndBarriersTest {
         FluxkeeperClient client = fluxkeeper.client();
         Disposable gone = barrier.pass(client).subscribe();
         barrier.pass(client).doOnSuccess(now -> passed.add(1)).subscribe();
-        await().atMost(SOON)
-                .until(() -> client.raw()
-                                .children("/barriers/start/waiting")
-                                .onErrorComplete()
-                                .blockOptional(SOON)
-                                .map(list -> list.names().size())
-                                .orElse(0)
-                        == 2);
+        awaitChildren(client, "/barriers/start/waiting", 2);
         gone.dispose();
+        awaitChildren(client, "/barriers/start/waiting", 1);
         barrier.pass(fluxkeeper.client()).doOnSuccess(now -> passed.add(2)).subscribe();
+        awaitChildren(client, "/barriers/start/waiting", 2);
         Mono.delay(Duration.ofMillis(200)).block(SOON);
         assertThat(passed).isEmpty();
 
         barrier.pass(client).block(SOON);
         await().atMost(SOON).until(() -> passed.size() == 2);
         barrier.pass(client).block(SOON);
+    }
+
+    private static void awaitChildren(FluxkeeperClient client, String path, int count) {
+        await().atMost(SOON)
+                .until(() -> client.raw()
+                                .children(path)
+                                .onErrorComplete()
+                                .blockOptional(SOON)
+                                .map(list -> list.names().size())
+                                .orElse(0)
+                        == count);
     }
 
     @Test
