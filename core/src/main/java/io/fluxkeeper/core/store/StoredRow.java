@@ -19,7 +19,7 @@ final class StoredRow {
         BinaryWriter out = new BinaryWriter(new byte[CRC_BYTES + bytes]).writeInt(0);
         value.writeTo(out);
         out.setInt(0, RowCrc.of(table, key, out.array(), CRC_BYTES, out.size() - CRC_BYTES));
-        return out.size() == out.array().length ? out.array() : out.toByteArray();
+        return out.finish();
     }
 
     static byte[] encode(StateTable table, String key, byte[] value) {

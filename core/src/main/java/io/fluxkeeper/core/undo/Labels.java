@@ -22,15 +22,13 @@ final class Labels {
     private static final int SEQUENCE_DIGITS = 10;
 
     static final char SLASH = StateTable.SLASH_IN_KEYS;
-    private static final char END = '\0';
+    static final char END = '\0';
 
     private Labels() {}
 
     /** Returns the most specific label that a block with this path can have. */
     static String of(String path) {
-        return path.length() + 2 <= LENGTH_MAX
-                ? sortKey(path)
-                : digitOf(path) + keyOf(path.substring(0, LENGTH_MAX - 1));
+        return path.length() + 2 <= LENGTH_MAX ? sortKey(path) : ofPrefix(path, path.length());
     }
 
     /** Like {@link #of}, but covers all names that differ only in a final sequence number. */
@@ -39,9 +37,12 @@ final class Labels {
         while (path.charAt(end - 1) >= '0' && path.charAt(end - 1) <= '9') {
             end--;
         }
-        return path.length() - end < SEQUENCE_DIGITS
-                ? of(path)
-                : digitOf(path) + keyOf(path.substring(0, Math.min(end, LENGTH_MAX - 1)));
+        return path.length() - end < SEQUENCE_DIGITS ? of(path) : ofPrefix(path, end);
+    }
+
+    /** Returns the label of the paths that have this one's depth and its first characters. */
+    static String ofPrefix(String path, int length) {
+        return digitOf(path) + keyOf(path.substring(0, Math.min(length, LENGTH_MAX - 1)));
     }
 
     /** Returns the form in which a block stores its label. A tier's blocks cover all depths, so its code takes the digit's place. */

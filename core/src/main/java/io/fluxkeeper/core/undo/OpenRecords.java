@@ -6,14 +6,12 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The records that are not in a block yet, in the order in which they were added. When they take too much room, those of the
- * busiest paths are sealed into blocks. The records of quiet paths stay behind, so they do not share the fate of a busy path's block.
- */
+/** The records that are not in a block yet, in the order in which they were added. When they take too much room, some are sealed. */
 final class OpenRecords {
     static final String KEY = "open";
 
@@ -41,38 +39,14 @@ final class OpenRecords {
     private BinaryWriter out = new BinaryWriter();
 
     /** One item for each record, in the order of the row. */
-    private final List<Item> items = new ArrayList<>();
+    private final List<OpenRecord> items = new ArrayList<>();
 
-    /**
-     * The same items, sorted by label and then by age. They are sorted as they arrive, because all peers seal at the same
-     * transaction, and a sort at that moment would stall the whole ensemble for milliseconds.
-     */
-    private final List<Item> sorted = new ArrayList<>();
+    /** Indexes the records of semantics version 7. */
+    private final PrefixGroups unranked = new PrefixGroups();
 
     private long blobBytes;
     private long hash;
     private boolean dirty;
-
-    private static final class Item {
-        final String label;
-        final int length;
-        final int blobBytes;
-        final long hash;
-        int from;
-        boolean removed;
-
-        Item(String label, int from, int length, int blobBytes, long hash) {
-            this.label = label;
-            this.from = from;
-            this.length = length;
-            this.blobBytes = blobBytes;
-            this.hash = hash;
-        }
-
-        long weight() {
-            return (long) length + blobBytes;
-        }
-    }
 
     OpenRecords(UndoLog.Hash hashes) {
         this.hashes = hashes;
@@ -90,47 +64,27 @@ final class OpenRecords {
     void add(Moment replaced, String path, Znode znode, Tier tier, boolean deleted, int writer) {
         int from = out.size();
         UndoRecords.write(out, replaced, path, znode, tier, deleted, writer);
-        added(path, tier, from, UndoRecords.blobBytesOf(znode));
+        added(replaced, path, tier, from, UndoRecords.blobBytesOf(znode));
     }
 
-    private void added(String path, Tier tier, int from, int itsBlobBytes) {
+    private void added(Moment replaced, String path, Tier tier, int from, int itsBlobBytes) {
         int length = out.size() - from;
-        Item item = new Item(
-                Labels.stored(tier, Labels.of(path)),
-                from,
-                length,
-                itsBlobBytes,
-                hashes.of(KEY, out.array(), from, length));
+        OpenRecord item = new OpenRecord(
+                replaced, path, tier, from, length, itsBlobBytes, hashes.of(KEY, out.array(), from, length));
         items.add(item);
-        sorted.add(positionAfter(item.label), item);
+        if (tier == Tier.UNRANKED) {
+            unranked.add(item);
+        }
         hash += item.hash;
         blobBytes += itsBlobBytes;
         dirty = true;
-    }
-
-    /** The index of the first sorted item whose label is greater than this one. */
-    private int positionAfter(String label) {
-        int low = 0;
-        int high = sorted.size();
-        if (high > 0 && sorted.get(high - 1).label.compareTo(label) <= 0) {
-            return high; // queues and recursive deletes go in order
-        }
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (sorted.get(middle).label.compareTo(label) <= 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 
     void restore(byte[] row) {
         for (UndoRecords records = new UndoRecords(row, 0, row.length); records.next(); ) {
             int from = out.size();
             out.writeRaw(row, records.from(), records.length());
-            added(records.path(), records.tier(), from, records.blobBytes());
+            added(records.replaced(), records.path(), records.tier(), from, records.blobBytes());
         }
         dirty = false;
     }
@@ -173,20 +127,20 @@ final class OpenRecords {
             }
         }
         if (newest != null) {
-            sorted.removeIf(item -> item.removed);
             compact();
         }
         return newest;
     }
 
-    /** Replaces the row by one without the removed records, which must have left the sorted items. */
+    /** Replaces the row by one without the removed records. */
     private void compact() {
         byte[] old = out.array();
         out = new BinaryWriter(out.size() + HEADROOM_BYTES);
         items.removeIf(item -> item.removed);
+        unranked.forgetRemoved();
         blobBytes = 0;
         hash = 0;
-        for (Item item : items) {
+        for (OpenRecord item : items) {
             int from = out.size();
             out.writeRaw(old, item.from, item.length);
             item.from = from;
@@ -199,54 +153,18 @@ final class OpenRecords {
     /**
      * While there are too many records for a log of this limit, seals at least half of the heaviest tier into one block.
      *
-     * @param blocks receives the row of each new block
+     * @param blocks receives the records and the row of each new block
      * @return whether any block was sealed
      */
-    boolean sealTierIfFull(long logBytesMax, Consumer<byte[]> blocks) {
+    boolean sealTierIfFull(long logBytesMax, BiConsumer<TierGroup, byte[]> blocks) {
         int before = items.size();
         long weightMax = Math.min(TIER_WEIGHT_MAX, logBytesMax / BLOCKS_PER_SEAL);
         while (weight() > weightMax || out.size() >= BLOCK_WEIGHT_MIN * BLOCKS_PER_SEAL) {
-            Group group = heaviestPart(new Group(0, sorted.size(), weight()), 0);
-            long half = group.weight / 2;
-            // A longer label lets more readers skip the block.
-            while (!isOneLabel(group)) {
-                Group part = heaviestPart(group, labelOf(group).length());
-                if (part.weight <= half) {
-                    break;
-                }
-                group = part;
-            }
-            blocks.accept(seal(labelOf(group), group.start, group.end));
-            sorted.subList(group.start, group.end).clear();
+            TierGroup group = TierGroup.heaviest(items);
+            blocks.accept(group, seal(group.label(), group.records()));
             compact();
         }
         return items.size() < before;
-    }
-
-    /** A range of the sorted items. */
-    private record Group(int start, int end, long weight) {}
-
-    private String labelOf(Group group) {
-        String first = sorted.get(group.start).label;
-        return first.substring(0, Labels.commonLength(first, sorted.get(group.end - 1).label));
-    }
-
-    private boolean isOneLabel(Group group) {
-        return sorted.get(group.end - 1).label.startsWith(sorted.get(group.start).label);
-    }
-
-    /** Splits a group by its labels' character at this index. */
-    private Group heaviestPart(Group group, int index) {
-        Group heaviest = new Group(0, 0, 0);
-        for (int from = group.start, to = from; from < group.end; from = to) {
-            char next = sorted.get(from).label.charAt(index);
-            long weight = 0;
-            for (; to < group.end && sorted.get(to).label.charAt(index) == next; to++) {
-                weight += sorted.get(to).weight();
-            }
-            heaviest = weight > heaviest.weight ? new Group(from, to, weight) : heaviest;
-        }
-        return heaviest;
     }
 
     /**
@@ -262,55 +180,23 @@ final class OpenRecords {
             return;
         }
         do {
-            sealHeaviest(0, sorted.size(), blockWeightMin, blocks);
-            sorted.removeIf(item -> item.removed);
-        } while (exceeds(sorted, lengthMax / 2, weightMax / 2));
+            unranked.forEachHeavy(blockWeightMin, (label, group) -> blocks.accept(seal(label, group)));
+            unranked.forgetRemoved();
+        } while (unranked.exceeds(lengthMax / 2, weightMax / 2));
         compact();
     }
 
-    private static boolean exceeds(List<Item> items, long lengthMax, long weightMax) {
-        long length = 0;
-        long weight = 0;
-        for (Item item : items) {
-            length += item.length;
-            weight += item.weight();
-        }
-        return length > lengthMax || weight > weightMax;
-    }
-
-    /** Seals each group in this range of the sorted items that has a common prefix, is heavy enough, and contains no smaller such group. */
-    private void sealHeaviest(int start, int end, long weightMin, Consumer<byte[]> blocks) {
-        String first = sorted.get(start).label;
-        int common = Labels.commonLength(first, sorted.get(end - 1).label);
-        boolean hasHeavyPart = false;
-        for (int from = start, to = start; common < first.length() && from < end; from = to) {
-            char next = sorted.get(from).label.charAt(common);
-            long weight = 0;
-            for (; to < end && sorted.get(to).label.charAt(common) == next; to++) {
-                weight += sorted.get(to).weight();
-            }
-            if (weight >= weightMin) {
-                sealHeaviest(from, to, weightMin, blocks);
-                hasHeavyPart = true;
-            }
-        }
-        if (!hasHeavyPart) {
-            blocks.accept(seal(first.substring(0, common), start, end));
-        }
-    }
-
-    /** Marks a range of the sorted items as removed, and returns the row of their block. */
-    private byte[] seal(String label, int start, int end) {
+    /** Marks the records as removed, and returns the row of their block. */
+    private byte[] seal(String label, List<OpenRecord> group) {
         int length = 0;
-        for (int i = start; i < end; i++) {
-            length += sorted.get(i).length;
+        for (OpenRecord item : group) {
+            length += item.length;
         }
         BinaryWriter row = UndoBlock.begin(label, length);
-        for (int i = start; i < end; i++) {
-            Item item = sorted.get(i);
+        for (OpenRecord item : group) {
             row.writeRaw(out.array(), item.from, item.length);
             item.removed = true;
         }
-        return row.size() == row.array().length ? row.array() : row.toByteArray();
+        return row.finish();
     }
 }

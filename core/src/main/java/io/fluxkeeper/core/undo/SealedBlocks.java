@@ -44,7 +44,7 @@ final class SealedBlocks {
     }
 
     /** Adds a block that the transaction has sealed. */
-    UndoBlock add(long zxid, byte[] row) {
+    void add(long zxid, byte[] row) {
         UndoBlock newest = byKey.isEmpty() ? null : byKey.lastEntry().getValue();
         // A dropped block's key may be used again: the store has not seen it, because the transaction is still running.
         String key = UndoBlock.keyOf(zxid, newest == null || newest.sealedBy() < zxid ? 0 : newest.number() + 1);
@@ -53,7 +53,6 @@ final class SealedBlocks {
 
         unflushed.put(key, rowOf(block, row));
         unflushedBytes += row.length;
-        return block;
     }
 
     static StateChange rowOf(UndoBlock block, byte[] row) {

@@ -27,26 +27,47 @@ final class TierPaths extends SmallRow {
     /** The newest record of each label. No label includes another. */
     private final TreeMap<String, Moment> newest = new TreeMap<>();
 
+    /**
+     * Whether labels name whole directories. Values that have spanned no restore point come in the greatest numbers, and a label
+     * that is too wide only understates the reach of their siblings: a reader notices a missing value by itself.
+     */
+    private final boolean byDirectory;
+
     private Moment dropped = NEVER;
 
     TierPaths(Tier tier, UndoLog.Hash hashes) {
         super(KEY_PREFIX + tier.code, hashes);
+        byDirectory = tier == Tier.FLEETING_VALUES || tier == Tier.BRIEF_VALUES;
     }
 
-    void sealed(UndoRecords records) {
-        while (records.next()) {
-            String label = Labels.ofSeries(records.path());
-            String wider = newest.floorKey(label);
-            if (wider != null && label.startsWith(wider)) {
-                newest.merge(wider, records.replaced(), Moment::later);
-            } else {
-                widen(label, records.replaced());
+    /** @param records the oldest first */
+    void sealed(List<OpenRecord> records) {
+        String noted = "";
+        int nameAt = 0;
+        for (int i = records.size() - 1; i >= 0; i--) {
+            OpenRecord record = records.get(i);
+            String path = record.path;
+            if (!byDirectory || path.length() == 1) {
+                note(Labels.ofSeries(path), record.replaced);
+            } else if (!path.regionMatches(0, noted, 0, nameAt) || path.indexOf('/', nameAt) >= 0) {
+                noted = path;
+                nameAt = path.lastIndexOf('/') + 1;
+                note(Labels.ofPrefix(path, nameAt), record.replaced);
             }
         }
         if (newest.size() > LABELS_MAX) {
             halve();
         }
         changed();
+    }
+
+    private void note(String label, Moment replaced) {
+        Map.Entry<String, Moment> wider = newest.floorEntry(label);
+        if (wider == null || !label.startsWith(wider.getKey())) {
+            widen(label, replaced);
+        } else if (wider.getValue().zxid() < replaced.zxid()) {
+            newest.put(wider.getKey(), replaced);
+        }
     }
 
     /** Adds a label in place of those that it includes. */

@@ -13,6 +13,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ public final class UndoLog implements TreePlan.Replacements {
     private final List<SmallRow> smallRows = new ArrayList<>();
 
     private final Consumer<byte[]> seal = this::addBlock;
+    private final BiConsumer<TierGroup, byte[]> sealTier = this::addBlock;
 
     /** Null until the first transaction that the log covers. */
     @Nullable Horizons horizons;
@@ -232,9 +234,14 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private void addBlock(byte[] row) {
-        TierPaths paths = retention.pathsOf(blocks.add(zxid, row).tier);
+        blocks.add(zxid, row);
+    }
+
+    private void addBlock(TierGroup group, byte[] row) {
+        addBlock(row);
+        TierPaths paths = retention.pathsOf(group.tier());
         if (paths != null) {
-            paths.sealed(UndoBlock.recordsOf(row));
+            paths.sealed(group.records());
         }
     }
 
@@ -254,7 +261,7 @@ public final class UndoLog implements TreePlan.Replacements {
             }
             return;
         }
-        if (!open.sealTierIfFull(weightMax, seal) && !binding) {
+        if (!open.sealTierIfFull(weightMax, sealTier) && !binding) {
             return;
         }
         // Expiry's clock does not jump ahead, so a wrong one does not end a promise.

@@ -141,6 +141,11 @@ public final class BinaryWriter {
         return Arrays.copyOf(bytes, size);
     }
 
+    /** Returns the written bytes, without a copy if they fill the backing array. The writer must not be used afterwards. */
+    public byte[] finish() {
+        return size == bytes.length ? bytes : toByteArray();
+    }
+
     private void reserve(int more) {
         if (size + more > bytes.length) {
             int needed = size + more + Math.min(more / 8, HEADROOM_BYTES_MAX);
