@@ -71,8 +71,7 @@ final class StateRebuild {
             if (table == StateTable.UNDO && !mayHaveUndoLog()) {
                 continue;
             }
-            String end = table == StateTable.CHANGES ? meta.firstKeyAhead() : null;
-            gaps.addAll(base.read(new RowPage.Range(table, "", end), others, sink));
+            gaps.addAll(base.read(new RowPage.Range(table, "", meta.endOf(table)), others, sink));
         }
         Choice choices = choose(gaps).get(meta.digest() - written.value());
         for (Choice choice = choices; choice != null; choice = choice.earlier()) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Drives checkpointing: decides when to flush dirty rows to the store, which then commits them as a checkpoint. Under
- * load the same rows change repeatedly, so flushes are delayed to coalesce the writes. The change log is append-only
- * and gains nothing from a delay, so its full blocks are flushed ahead of the rows.
+ * load the same rows change repeatedly, so flushes are delayed to coalesce the writes. The blocks of the change log and
+ * the undo log never change and gain nothing from a delay, so they are flushed ahead of the rows.
  */
 final class Checkpointer {
     /**
@@ -37,7 +37,7 @@ final class Checkpointer {
     private Zxid flushedZxid;
 
     /**
-     * The metadata of the last flushed state. It is needed to flush full change log blocks early, without the dirty
+     * The metadata of the last flushed state. It is needed to flush full blocks early, without the dirty
      * rows.
      *
      * <p>Null while early flushes are disabled. They start only after the current state has had one regular flush. They

@@ -751,9 +751,7 @@ public final class Replica {
 
         @Override
         public void onStoredAhead(ReplicaInput.StoredAhead input) {
-            context.state
-                    .changes()
-                    .storedAhead(input.upTo(), context.config.bounds().changeLogMemoryBytes());
+            context.state.storedAhead(input.upTo(), context.config.bounds().changeLogMemoryBytes());
         }
 
         @Override

@@ -388,20 +388,33 @@ public final class StateMachine {
     }
 
     /**
-     * The size of the change log blocks that have filled up. These blocks can be flushed before the other rows. The
+     * The size of the finished blocks of the change log and the undo log. These blocks can be flushed before the other rows. The
      * size is included in {@link #dirtyBytes}.
      */
     public long fullBlockBytes() {
-        return rows.fullBlockBytes();
+        return rows.fullBlockBytes() + undo.newBlockBytes();
     }
 
     /**
-     * Removes and returns the full change log blocks.
+     * Removes and returns the blocks that {@link #fullBlockBytes} counts.
      *
      * @param flushed the state's metadata at the last call of {@link #takeChanges}
      */
     public StateDelta takeFullBlocks(StateMeta flushed) {
-        return rows.takeFullBlocks(flushed);
+        List<StateChange> blocks = new ArrayList<>(rows.takeFullBlocks(applied));
+        undo.flushNewBlocks(blocks::add);
+        return new StateDelta(
+                flushed.applied(), flushed.chain(), flushed.digest(), blocks, 0, Integer.MAX_VALUE, applied);
+    }
+
+    /**
+     * Notes that the store has committed the blocks that {@link #takeFullBlocks} returned up to this zxid.
+     *
+     * @param bytesKept how many bytes of the change log to keep in memory even though the store has them
+     */
+    public void storedAhead(Zxid zxid, long bytesKept) {
+        changes.storedAhead(zxid, bytesKept);
+        undo.storedAhead(zxid);
     }
 
     /** Reads about {@code rowsMax} rows for a new state file. Call right after {@link #takeChanges}. */

@@ -11,8 +11,6 @@ import io.fluxkeeper.core.session.RecordedReplies;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.StateChange;
-import io.fluxkeeper.core.store.StateDelta;
-import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateValue;
 import io.fluxkeeper.core.tree.Znode;
@@ -85,15 +83,11 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     /**
      * Removes and returns the change log blocks that have filled up.
      *
-     * @param flushed the metadata of the last flushed state
+     * @param applied the last applied transaction
      */
-    StateDelta takeFullBlocks(StateMeta flushed) {
-        Zxid last = flushed.applied();
-        for (FullBlock each : full) {
-            last = each.block.markStoredAhead();
-        }
-        return new StateDelta(
-                flushed.applied(), flushed.chain(), flushed.digest(), takeFull(), 0, Integer.MAX_VALUE, last);
+    List<StateChange> takeFullBlocks(Zxid applied) {
+        full.forEach(each -> each.block.markStoredAhead(applied));
+        return takeFull();
     }
 
     private List<StateChange> takeFull() {

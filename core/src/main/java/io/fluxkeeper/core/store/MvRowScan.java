@@ -18,10 +18,12 @@ final class MvRowScan implements RowScan {
     private static final int REUSED_BYTES_MAX = 640;
 
     private final Map<StateTable, MVMap<String, byte[]>> tables;
-    private final String lastChangeLogKey;
     private final Visitor visitor;
     private final Runnable onDamage;
     private final byte[][] reused = new byte[REUSED_BYTES_MAX + 1][];
+
+    /** Where the checkpoint ends in the tables that can have blocks ahead of it. */
+    private final Map<StateTable, String> ends = new EnumMap<>(StateTable.class);
 
     /** The keys that are still to be read, by table. Later keys are left out, or appends could keep the scan from ending. */
     private final Map<StateTable, Range> unread = new EnumMap<>(StateTable.class);
@@ -36,11 +38,11 @@ final class MvRowScan implements RowScan {
 
     MvRowScan(Map<StateTable, MVMap<String, byte[]>> tables, StateMeta checkpoint, Visitor visitor, Runnable onDamage) {
         this.tables = tables;
-        this.lastChangeLogKey = checkpoint.lastChangeLogKey();
         this.visitor = visitor;
         this.onDamage = onDamage;
         try {
             tables.forEach((table, map) -> {
+                ends.computeIfAbsent(table, checkpoint::endOf);
                 rowsLeft += map.sizeAsLong();
                 String last = map.lastKey();
                 if (last != null) {
@@ -120,7 +122,8 @@ final class MvRowScan implements RowScan {
     }
 
     private boolean isAhead(StateTable table, String key) {
-        return table == StateTable.CHANGES && key.compareTo(lastChangeLogKey) > 0;
+        String end = ends.get(table);
+        return end != null && key.compareTo(end) > 0;
     }
 
     private byte[] valueOf(byte[] stored) {

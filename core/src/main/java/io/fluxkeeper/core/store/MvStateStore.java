@@ -107,15 +107,18 @@ final class MvStateStore implements StateStore {
     }
 
     /**
-     * Removes the change log blocks that were written early and that no checkpoint covers yet. Replaying the journal
+     * Removes the blocks that were written early and that no checkpoint covers yet. Replaying the journal
      * rebuilds these blocks. The stored copies cannot be reused: if the journal has lost its last entries, the rebuilt
      * blocks may differ from them.
      */
     private void dropBlocksAhead() {
-        MVMap<String, byte[]> blocks = table(StateTable.CHANGES);
-        MvRows ahead = new MvRows(StateTable.CHANGES, blocks, meta.firstKeyAhead());
-        while (ahead.hasNext()) {
-            blocks.remove(ahead.nextKey());
+        for (StateTable table : StateTable.STORED) {
+            String end = meta.endOf(table);
+            if (end != null) {
+                for (MvRows ahead = new MvRows(table, table(table), end); ahead.hasNext(); ) {
+                    table(table).remove(ahead.nextKey());
+                }
+            }
         }
     }
 
@@ -580,7 +583,7 @@ final class MvStateStore implements StateStore {
                 if (version == null || closed) {
                     throw new IllegalStateException("cannot read the checkpoint: its reader is already closed");
                 }
-                return new MvRows(table, version, null, table == StateTable.CHANGES ? pinned.lastChangeLogKey() : null);
+                return new MvRows(table, version, null, pinned.endOf(table));
             });
         }
 

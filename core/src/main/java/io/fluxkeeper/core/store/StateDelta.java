@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param loggedBytes the journal size of these transactions, which a restart must replay until they are checkpointed
  * @param rowsMax the maximum number of changed znode rows in a checkpoint that combines this delta with earlier ones;
  *     limits the checkpoint's heap use
- * @param ahead usually null. If set, the delta contains only full change log blocks up to this zxid, which are written
- *     early to free heap. In that case {@code applied} is the same as in the previous delta. Such blocks are readable
+ * @param ahead usually null. If set, the delta contains only blocks of the change log and the undo log up to this zxid, which
+ *     are written early to free heap. In that case {@code applied} is the same as in the previous delta. Such blocks are readable
  *     at once, but become part of the state only when a later checkpoint covers them
  */
 public record StateDelta(

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.store;
 
 import io.fluxkeeper.core.Zxid;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a checkpoint.
@@ -12,14 +13,15 @@ import java.util.HexFormat;
  */
 public record StateMeta(Zxid applied, long chain, long digest) {
     /**
-     * Returns the lower bound for the keys of change log blocks that start after this checkpoint. The store can already
-     * hold such blocks, because a {@link StateDelta} may write them early to free heap.
+     * Returns a string that sorts after this checkpoint's keys in the table, and before the blocks of later transactions; null if
+     * the table has no blocks. The store can already hold such blocks, because a {@link StateDelta} may write them early to free heap.
      */
-    public String firstKeyAhead() {
-        return HexFormat.of().toHexDigits(applied.value() + 1);
-    }
-    /** The highest key that a change log block of this checkpoint can have. */
-    String lastChangeLogKey() {
-        return HexFormat.of().toHexDigits(applied.value());
+    public @Nullable String endOf(StateTable table) {
+        String zxid = HexFormat.of().toHexDigits(applied.value()) + '~';
+        return switch (table) {
+            case CHANGES -> zxid;
+            case UNDO -> StateTable.UNDO_BLOCK_PREFIX + zxid;
+            default -> null;
+        };
     }
 }

@@ -44,9 +44,12 @@ public enum StateTable {
     /** Replaces '/' in the stored keys of znodes. No valid path contains this character. */
     public static final char SLASH_IN_KEYS = '\u0001';
 
-    /** The table of a block that has left memory. The key of an undo block starts with "u"; that of a change log block is hexadecimal. */
+    /** Starts the key of an undo block, which the sealing zxid follows in hexadecimal. The table's other keys sort before it. */
+    public static final String UNDO_BLOCK_PREFIX = "u";
+
+    /** The table of a block that has left memory. The key of a change log block is hexadecimal. */
     public static StateTable ofBlock(String key) {
-        return key.startsWith("u") ? UNDO : CHANGES;
+        return key.startsWith(UNDO_BLOCK_PREFIX) ? UNDO : CHANGES;
     }
 
     /** Converts the key of a {@link StateChange} to the key that the store sorts by. */

@@ -26,8 +26,10 @@ public final class VersionedStateFiles implements StateDirectory {
 
         Version withoutBlocksAhead() {
             Map<StateTable, TreeMap<String, byte[]>> cut = new EnumMap<>(StateTable.class);
-            cut.putAll(rows);
-            cut.put(StateTable.CHANGES, new TreeMap<>(table(StateTable.CHANGES).headMap(meta.firstKeyAhead())));
+            rows.forEach((table, all) -> {
+                String end = meta.endOf(table);
+                cut.put(table, end == null ? all : new TreeMap<>(all.headMap(end)));
+            });
             return new Version(meta, cut);
         }
     }

@@ -130,7 +130,14 @@ final class SealedBlocks {
         unflushedBytes = 0;
     }
 
-    /** Frees the rows that a checkpoint at this zxid has. Only the newest blocks have theirs in memory. */
+    /** Like {@link #flush}, but keeps the removals back. */
+    void flushAdded(Consumer<StateChange> rows) {
+        unflushed.values().stream().filter(StateChange::added).forEach(rows);
+        unflushed.values().removeIf(StateChange::added);
+        unflushedBytes = 0;
+    }
+
+    /** Frees the rows up to this zxid, which the store has committed. Only the newest blocks have theirs in memory. */
     void committed(long zxid) {
         for (UndoBlock block : byKey.headMap(UndoBlock.keyOf(zxid + 1, 0), false)
                 .descendingMap()

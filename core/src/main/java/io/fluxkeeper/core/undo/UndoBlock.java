@@ -4,12 +4,13 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.store.BlockPlaceholder;
+import io.fluxkeeper.core.store.StateTable;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable row of the undo log: a {@link Labels label}, and records whose paths have that label. */
 public final class UndoBlock {
-    static final String KEY_PREFIX = "u";
+    static final String KEY_PREFIX = StateTable.UNDO_BLOCK_PREFIX;
 
     private static final int KEY_LENGTH = keyOf(0, 0).length();
 

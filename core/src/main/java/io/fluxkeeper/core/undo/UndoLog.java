@@ -59,6 +59,12 @@ public final class UndoLog implements TreePlan.Replacements {
     /** Whether the rules of {@link SemanticsVersion#RESTORE_POINTS} apply. */
     private boolean tiered;
 
+    /**
+     * The first transaction whose blocks may go to the store ahead of a checkpoint. The store must have been given a tiered log before,
+     * because older releases would take such blocks for damage.
+     */
+    private long aheadFrom = Long.MAX_VALUE;
+
     /** The small rows of this semantics version, without the horizons. */
     private final List<SmallRow> smallRows = new ArrayList<>();
 
@@ -407,8 +413,30 @@ public final class UndoLog implements TreePlan.Replacements {
         return blocks.unflushedBytes();
     }
 
+    /** The size of the blocks that {@link #flushNewBlocks} would report. */
+    public long newBlockBytes() {
+        return zxid >= aheadFrom ? dirtyBytes() : 0;
+    }
+
+    /** Reports the blocks that were sealed since the last flush, ahead of the other rows. The last checkpoint may still need the dropped ones. */
+    public void flushNewBlocks(Consumer<StateChange> rows) {
+        if (zxid >= aheadFrom) {
+            blocks.flushAdded(rows);
+        }
+    }
+
+    /** Notes that the store can supply the blocks that {@link #flushNewBlocks} had reported by this transaction. */
+    public void storedAhead(Zxid stored) {
+        if (stored.value() >= aheadFrom) {
+            committed(stored);
+        }
+    }
+
     /** Reports the rows that have changed since the last call. */
     public void flushRows(Consumer<StateChange> rows) {
+        if (tiered) {
+            aheadFrom = Math.min(aheadFrom, zxid + 1);
+        }
         lastPurge.flush(rows);
         if (horizons != null) {
             horizons.flush(rows);

@@ -58,8 +58,8 @@ public final class ChangeBlock {
 
     private boolean wasRead;
 
-    /** Whether the block was handed to the store early, before a checkpoint includes its transactions. */
-    private boolean ahead;
+    /** The last applied transaction when the block was handed to the store ahead of its checkpoint; null if it was not. */
+    private @Nullable Zxid aheadAt;
 
     /**
      * Creates an empty block.
@@ -187,15 +187,14 @@ public final class ChangeBlock {
     /**
      * Marks the block as handed to the store ahead of its checkpoint.
      *
-     * @return the last transaction in the block
+     * @param applied the last applied transaction
      */
-    public Zxid markStoredAhead() {
-        ahead = true;
-        return last;
+    public void markStoredAhead(Zxid applied) {
+        aheadAt = applied;
     }
 
-    boolean isAhead() {
-        return ahead;
+    boolean isStoredAheadBy(Zxid zxid) {
+        return aheadAt != null && !aheadAt.isAfter(zxid);
     }
 
     public boolean isSealed() {

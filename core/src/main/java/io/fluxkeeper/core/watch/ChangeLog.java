@@ -247,7 +247,7 @@ public final class ChangeLog {
         Iterator<ChangeBlock> oldest = inMemory.iterator();
         while (bytesInMemory() > bytesKept && oldest.hasNext()) {
             ChangeBlock block = oldest.next();
-            if (block.isAhead() && !block.last().isAfter(zxid)) {
+            if (block.isStoredAheadBy(zxid)) {
                 oldest.remove();
                 recycle(block);
             }

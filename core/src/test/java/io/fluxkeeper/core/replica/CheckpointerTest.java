@@ -7,25 +7,48 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateDigest;
+import io.fluxkeeper.core.store.RowScan;
+import io.fluxkeeper.core.store.StateChange;
+import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateTable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Change log blocks are flushed to the real state file ahead of the rows. */
+/** The blocks of the change log and the undo log are flushed to the real state file ahead of the rows. */
 class CheckpointerTest {
     private static final CheckpointBounds FEW_BYTES = new CheckpointBounds(1_000, 1_000, 2_000, 1 << 20);
+    private static final CheckpointBounds UNDO_BOUNDS = new CheckpointBounds(1_000, 1_000, 6_000, 1 << 20);
     private static final int WRITES = 40;
 
     private final FaultyFiles files = new FaultyFiles();
 
     /** Creates a peer whose checkpoint contains its last writes only as far as they were flushed. */
     private SinglePeerOnDisk busyPeer(int version, CheckpointBounds bounds) throws IOException {
-        SinglePeerOnDisk peer = new SinglePeerOnDisk(files, false, version, 0, bounds);
+        return busyPeer(new SinglePeerOnDisk(files, false, version, 0, bounds));
+    }
+
+    /** The undo log is so small that the writes also drop blocks, including those of the last checkpoint. */
+    private SinglePeerOnDisk busyPeerWithUndoLog(int version) throws IOException {
+        SinglePeerOnDisk peer = new SinglePeerOnDisk(
+                files, false, version, 0, UNDO_BOUNDS, Map.of(SettingDefinition.UNDO_BYTES_MAX, 8_192L));
+        for (int i = 0; i < WRITES; i++) {
+            peer.put("/hot", SinglePeerOnDisk.value(0, 100));
+        }
+        return busyPeer(peer);
+    }
+
+    private static SinglePeerOnDisk busyPeer(SinglePeerOnDisk peer) throws IOException {
         peer.put("/hot", new byte[0]);
         peer.commit();
         peer.folded.clear();
@@ -41,13 +64,56 @@ class CheckpointerTest {
         SinglePeerOnDisk peer = busyPeer(SemanticsVersion.known(), FEW_BYTES);
         StateStore store = peer.recovered.store();
         assertThat(peer.folded).isNotEmpty().allMatch(delta -> delta.ahead() != null);
-        assertThat(store.read(StateTable.CHANGES, store.meta().firstKeyAhead(), 1 << 20)
-                        .keys())
-                .hasSizeGreaterThan(WRITES / 2);
+        assertThat(keysAhead(store, StateTable.CHANGES)).hasSizeGreaterThan(WRITES / 2);
+        assertCheckpointIsWhole(store);
+    }
 
+    @Test
+    void undoBlocksGoAheadTooAndLeaveMemoryOnceCommitted() throws IOException {
+        SinglePeerOnDisk peer = busyPeerWithUndoLog(SemanticsVersion.known());
+        StateStore store = peer.recovered.store();
+        assertThat(peer.folded).hasSizeGreaterThan(1).allMatch(delta -> delta.ahead() != null);
+        assertThat(keysAhead(store, StateTable.UNDO)).isNotEmpty();
+
+        StateDelta first = peer.folded.get(0);
+        peer.take(new ReplicaInput.StoredAhead(Objects.requireNonNull(first.ahead())));
+        List<String> inStoreOnly = new ArrayList<>();
+        peer.recovered.state().undo().reportRows(row -> {}, (key, hash) -> inStoreOnly.add(key));
+        assertThat(inStoreOnly)
+                .containsAnyElementsOf(keysOf(first))
+                .doesNotContainAnyElementsOf(keysOf(peer.folded.get(1)));
+
+        assertCheckpointIsWhole(store);
+    }
+
+    @Test
+    void noUndoBlocksGoAheadWhileOlderReleasesMayReadTheFile() throws IOException {
+        assertThat(busyPeerWithUndoLog(SemanticsVersion.UNDO).folded)
+                .filteredOn(delta -> delta.changes().stream().anyMatch(row -> row.table() == StateTable.UNDO))
+                .isNotEmpty()
+                .allMatch(delta -> delta.ahead() == null);
+    }
+
+    private static List<String> keysOf(StateDelta delta) {
+        return delta.changes().stream().map(StateChange::key).toList();
+    }
+
+    private static List<String> keysAhead(StateStore store, StateTable table) throws IOException {
+        return store.read(table, Objects.requireNonNull(store.meta().endOf(table)), 1 << 20)
+                .keys();
+    }
+
+    /** Checks a snapshot, a scan, and a start after a crash. */
+    private void assertCheckpointIsWhole(StateStore store) throws IOException {
         StateDigest sent = new StateDigest();
         store.pin().chunks(1_000).forEachRemaining(sent::accept);
         assertThat(sent.value()).isEqualTo(store.meta().digest());
+
+        StateDigest scanned = new StateDigest();
+        try (RowScan scan = store.scan((table, key, row) -> scanned.replace(table, key, null, row))) {
+            assertThat(Stream.generate(() -> scan.step(1_000)).limit(1_000)).contains(false);
+        }
+        assertThat(scanned.value()).isEqualTo(store.meta().digest());
 
         for (int start = 0; start < 2; start++) { // the second start checks the result of the first
             files.crash(new SplittableRandom(start));

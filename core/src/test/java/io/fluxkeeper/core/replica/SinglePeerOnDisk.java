@@ -71,14 +71,26 @@ public final class SinglePeerOnDisk {
 
     SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes, CheckpointBounds folds)
             throws IOException {
+        // Without an undo log, an overwritten blob soon becomes garbage.
+        this(files, acceptLoss, knows, cacheBytes, folds, Map.of(SettingDefinition.UNDO_MILLIS, 0L));
+    }
+
+    SinglePeerOnDisk(
+            FaultyFiles files,
+            boolean acceptLoss,
+            int knows,
+            long cacheBytes,
+            CheckpointBounds folds,
+            Map<String, Long> undoSettings)
+            throws IOException {
         this.files = files;
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", 16L);
-        TreeMap<String, Long> raised = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) knows));
-        if (knows >= SemanticsVersion.UNDO) {
-            raised.put(SettingDefinition.UNDO_MILLIS, 0L); // so that an overwritten blob soon becomes garbage
-        }
-        EnsembleSettings founding = EnsembleSettings.ofNames(settings).with(raised);
+        Map<String, Long> raised = EnsembleSettings.ofNames(settings)
+                .with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) knows)))
+                .byName();
+        undoSettings.forEach(raised::replace);
+        EnsembleSettings founding = EnsembleSettings.ofNames(raised);
         recovered = PeerRecovery.start(
                 files,
                 new MvStateStores(files, SELF, knows),

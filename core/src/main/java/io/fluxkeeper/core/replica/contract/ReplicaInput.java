@@ -265,7 +265,7 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * The store has committed the change log blocks up to this zxid. These are the full blocks that the replica flushed
+     * The store has committed the blocks of the change log and the undo log up to this zxid. These are the full blocks that the replica flushed
      * early, without the other dirty rows.
      */
     record StoredAhead(Zxid upTo) implements ReplicaInput {

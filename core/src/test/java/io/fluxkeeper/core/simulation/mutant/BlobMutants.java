@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 /** Mutants of blob storage. */
 final class BlobMutants {
     private static final String LOST = "values are kept, durable is kept";
+    private static final String CHECKPOINT = "equal digests, durable is kept";
     private static final String HEALS = "damage heals";
 
     static final List<Mutant> ALL = Stream.of(
@@ -21,6 +22,18 @@ final class BlobMutants {
                             "valuestore/BlobRefCollector",
                             "ChangeBlock.forEachBlobRef(row, refs::add);",
                             ""),
+                    Mutant.of(
+                            "undo blocks ahead of a checkpoint count as part of it",
+                            CHECKPOINT,
+                            "store/StateMeta",
+                            "case UNDO -> StateTable.UNDO_BLOCK_PREFIX + zxid;",
+                            ""),
+                    Mutant.of(
+                            "dropped undo blocks are removed ahead of their checkpoint",
+                            CHECKPOINT,
+                            "undo/UndoLog",
+                            "blocks.flushAdded(rows);",
+                            "blocks.flush(rows);"),
                     Mutant.of(
                             "the cleaner forgets the entries of the history",
                             LOST,
