@@ -2,7 +2,10 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open records that form the next block, from {@link SemanticsVersion#RESTORE_POINTS} on: those of the heaviest tier with the
@@ -13,6 +16,9 @@ import java.util.List;
  * @param records the oldest first
  */
 record TierGroup(String label, List<OpenRecord> records) {
+    /** With fewer znodes, a label for each costs little. */
+    private static final int STEM_ZNODES_MIN = 128;
+
     /** @param open at least one record, the oldest first */
     static TierGroup heaviest(List<OpenRecord> open) {
         long[] weights = new long[Tier.ALL.size()];
@@ -91,6 +97,20 @@ record TierGroup(String label, List<OpenRecord> records) {
 
     private static char charAt(String path, int index) {
         return index < path.length() ? path.charAt(index) : Labels.END;
+    }
+
+    /** Returns one label for all records if they belong to many siblings whose names start alike, such as {@code job-}; otherwise null. */
+    @Nullable String stemLabel() {
+        int stem = label.length() - 1;
+        Set<String> paths = new HashSet<>();
+        for (OpenRecord record : records) {
+            if (record.path.indexOf('/', stem - 1) >= 0) {
+                return null;
+            } else if (paths.size() < STEM_ZNODES_MIN) {
+                paths.add(record.path);
+            }
+        }
+        return paths.size() < STEM_ZNODES_MIN ? null : Labels.ofPrefix(records.get(0).path, stem);
     }
 
     Tier tier() {

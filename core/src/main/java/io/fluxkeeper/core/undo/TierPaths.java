@@ -27,33 +27,23 @@ final class TierPaths extends SmallRow {
     /** The newest record of each label. No label includes another. */
     private final TreeMap<String, Moment> newest = new TreeMap<>();
 
-    /**
-     * Whether labels name whole directories. Values that have spanned no restore point come in the greatest numbers, and a label
-     * that is too wide only understates the reach of their siblings: a reader notices a missing value by itself.
-     */
-    private final boolean byDirectory;
+    /** Whether a {@link TierGroup#stemLabel stem} may stand for its znodes. These tiers get the most records, and decide no restore point. */
+    private final boolean acceptsStems;
 
     private Moment dropped = NEVER;
 
     TierPaths(Tier tier, UndoLog.Hash hashes) {
         super(KEY_PREFIX + tier.code, hashes);
-        byDirectory = tier == Tier.FLEETING_VALUES || tier == Tier.BRIEF_VALUES;
+        acceptsStems = tier == Tier.FLEETING_VALUES || tier == Tier.BRIEF_VALUES;
     }
 
-    /** @param records the oldest first */
-    void sealed(List<OpenRecord> records) {
-        String noted = "";
-        int nameAt = 0;
-        for (int i = records.size() - 1; i >= 0; i--) {
-            OpenRecord record = records.get(i);
-            String path = record.path;
-            if (!byDirectory || path.length() == 1) {
-                note(Labels.ofSeries(path), record.replaced);
-            } else if (!path.regionMatches(0, noted, 0, nameAt) || path.indexOf('/', nameAt) >= 0) {
-                noted = path;
-                nameAt = path.lastIndexOf('/') + 1;
-                note(Labels.ofPrefix(path, nameAt), record.replaced);
-            }
+    void sealed(TierGroup group) {
+        List<OpenRecord> records = group.records();
+        String stem = acceptsStems ? group.stemLabel() : null;
+        if (stem == null) {
+            records.forEach(record -> note(Labels.ofSeries(record.path), record.replaced));
+        } else {
+            note(stem, records.get(records.size() - 1).replaced);
         }
         if (newest.size() > LABELS_MAX) {
             halve();

@@ -247,7 +247,7 @@ public final class UndoLog implements TreePlan.Replacements {
         addBlock(row);
         TierPaths paths = retention.pathsOf(group.tier());
         if (paths != null) {
-            paths.sealed(group.records());
+            paths.sealed(group);
         }
     }
 

@@ -2,35 +2,36 @@ package io.fluxkeeper.core.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which znodes a dropped block is held against. Its records have the zxids 1, 2 and so on. */
+/** Which znodes a dropped block is held against. Its 256 records have the zxids from 1 on, and go through the znodes in turn. */
 class TierPathsTest {
-    private static final List<String> RECORDED = List.of("/app/a", "/app/b/c", "/app/b", "/", "/top", "/app/a");
-    private static final List<String> ASKED =
-            List.of("/", "/top", "/app", "/app/a", "/app/b", "/app/quiet", "/app/b/c", "/other/quiet");
+    private static final int RECORDS = 256;
 
-    @ParameterizedTest
+    @ParameterizedTest(name = "{2} znodes {1} in {0} limit the past of {3} to {4}")
     @CsvSource({
-        "BRIEF_VALUES,  '[4, 5, 5, 6, 6, 6, 2, 0]'",
-        "MINUTE_VALUES, '[4, 5, 0, 6, 3, 0, 2, 0]'",
-        "BRIEF_ZNODES,  '[4, 5, 0, 6, 3, 0, 2, 0]'"
+        "BRIEF_VALUES,  /job-%d,       128, /job-0,       256",
+        "BRIEF_VALUES,  /job-%d,       128, /job-quiet,   256",
+        "BRIEF_VALUES,  /job-%d,       128, /config,      0",
+        "BRIEF_VALUES,  /job-%d,       127, /job-0,       255",
+        "BRIEF_VALUES,  /job-%d,       127, /job-quiet,   0",
+        "BRIEF_VALUES,  /%d,           128, /config,      0",
+        "BRIEF_VALUES,  /job-%d/state, 128, /job-0/state, 129",
+        "BRIEF_VALUES,  /job-%d/state, 128, /job-0/quiet, 0",
+        "BRIEF_VALUES,  /job-%d,       1,   /job-0,       256",
+        "MINUTE_VALUES, /job-%d,       128, /job-quiet,   0",
+        "BRIEF_ZNODES,  /job-%d,       128, /job-quiet,   0"
     })
-    void onlyBriefValuesCountAgainstTheirSiblings(Tier tier, String horizons) {
+    void onlyBriefValuesOfManySiblingsShareALabel(Tier tier, String pattern, int znodes, String asked, long horizon) {
         TierPaths paths = new TierPaths(tier, (key, bytes, from, length) -> 0);
-        paths.sealed(IntStream.range(0, RECORDED.size())
-                .mapToObj(i -> new OpenRecord(new Moment(i + 1, 0), RECORDED.get(i), tier, 0, 1, 0, 0))
-                .toList());
-        paths.dropped(new Moment(RECORDED.size(), 0));
+        paths.sealed(TierGroup.heaviest(IntStream.range(0, RECORDS)
+                .mapToObj(i -> new OpenRecord(new Moment(i + 1, 0), pattern.formatted(i % znodes), tier, 0, 1, 0, 0))
+                .toList()));
+        paths.dropped(new Moment(RECORDS, 0));
 
         Horizons.Limit none = new Horizons.Limit(new Moment(0, 0), null);
-        Stream<Long> zxids = ASKED.stream()
-                .map(path ->
-                        paths.raise(none, Labels.touching(path, 0)).moment().zxid());
-        assertThat(zxids.toList()).hasToString(horizons);
+        assertThat(paths.raise(none, Labels.touching(asked, 0)).moment().zxid()).isEqualTo(horizon);
     }
 }
