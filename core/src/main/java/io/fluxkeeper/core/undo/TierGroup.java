@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The open records that form the next block, from {@link SemanticsVersion#RESTORE_POINTS} on: those of the heaviest tier with the
  * longest common prefix that more than half of that tier has. A longer label lets more readers skip the block. The records are not
- * sorted, because that would cost more than all the rest of recording them.
+ * sorted, because that would add a label and a binary search to every recorded write.
  *
  * @param label the label in its {@link Labels#stored stored} form
  * @param records the oldest first
@@ -53,7 +53,7 @@ record TierGroup(String label, List<OpenRecord> records) {
     }
 
     /**
-     * The length of the paths' common prefix. It is one more than their length if they are all the same.
+     * Returns the length of the paths' common prefix, or the path's length plus one if all paths are equal.
      *
      * @param known the length of a prefix that they are known to share
      */
