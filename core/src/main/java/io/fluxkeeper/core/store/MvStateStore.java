@@ -75,6 +75,10 @@ final class MvStateStore implements StateStore {
     private final List<SpoolingPin> readers = new ArrayList<>();
     private final List<MvRowScan> scans = new ArrayList<>();
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
+
+    /** The size of the live pages at the last commit. It is cached, because computing it visits every chunk. */
+    private long stateBytes;
+
     private int pins;
     private boolean damageFound;
     private boolean compactionMetDamage;
@@ -98,6 +102,7 @@ final class MvStateStore implements StateStore {
         MvStateStore opened = start(files, name, peer);
         try {
             opened.meta = opened.readMeta(formatOf(supportedVersion));
+            opened.stateBytes = opened.file.usage().state();
             opened.dropBlocksAhead();
             return opened;
         } catch (IOException | RuntimeException unusable) {
@@ -280,6 +285,11 @@ final class MvStateStore implements StateStore {
     }
 
     @Override
+    public long reclaimCost() {
+        return stateBytes;
+    }
+
+    @Override
     public boolean idleStep() {
         return readers.stream().anyMatch(reader -> reader.copy(1));
     }
@@ -356,6 +366,7 @@ final class MvStateStore implements StateStore {
         checkOpen();
 
         meta = next;
+        stateBytes = file.usage().state();
     }
 
     @Override

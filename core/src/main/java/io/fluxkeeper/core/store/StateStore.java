@@ -56,7 +56,7 @@ public interface StateStore extends AutoCloseable {
         return false;
     }
 
-    /** The bytes of rows that the last search for unreferenced blobs had to read. */
+    /** An estimate of the bytes that a search for unreferenced blobs has to read. */
     default long reclaimCost() {
         return 0;
     }

@@ -71,7 +71,7 @@ public final class BlobRefCollector implements RowScan.Visitor {
         Collections.sort(refs);
         int distinct = 0;
         for (int i = 0; i < refs.size(); i++) {
-            if (distinct == 0 || !refs.get(i).equals(refs.get(distinct - 1))) {
+            if (distinct == 0 || refs.get(i).compareTo(refs.get(distinct - 1)) != 0) {
                 refs.set(distinct++, refs.get(i));
             }
         }

@@ -23,8 +23,8 @@ final class BlobStateStore implements StateStore {
     private static final int NEW_FILES_MIN = 4;
 
     /**
-     * For each byte of rows that a compaction round scanned, this many bytes must be trimmed from the journal before
-     * the next round starts. This keeps the cost of scanning small compared with the cost of the writes.
+     * For each byte of rows that a compaction round has to scan, this many bytes must be trimmed from the journal before
+     * the round starts. This keeps the cost of scanning small compared with the cost of the writes.
      */
     private static final int NEW_BYTES_PER_ROW_BYTE = 8;
 
@@ -34,15 +34,17 @@ final class BlobStateStore implements StateStore {
     private final List<BlobStatePin> pins = new ArrayList<>();
 
     private @Nullable BlobCompaction compaction;
-    private long compactAtBytes;
-    private long reclaimCost;
+    private long retiredBytesAfterRound;
+
+    /** The rows that the last round read, which include those of the state files that are kept for the operator. */
+    private long scannedBytes;
+
     private boolean hasStagedChanges;
 
     BlobStateStore(StateStore rows, BlobStateStores stores) {
         this.rows = rows;
         this.stores = stores;
         this.values = stores.values;
-        this.compactAtBytes = NEW_FILES_MIN * values.fileBytes();
     }
 
     @Override
@@ -54,20 +56,24 @@ final class BlobStateStore implements StateStore {
         } else if (!running.step()) {
             compaction = null;
             running.close();
-            reclaimCost = running.rowBytes();
-            compactAtBytes = values.retiredBytes()
-                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * reclaimCost);
+            scannedBytes = running.rowBytes();
+            retiredBytesAfterRound = values.retiredBytes();
         }
         return compaction != null;
     }
 
     @Override
     public long reclaimCost() {
-        return reclaimCost;
+        return Math.max(rows.reclaimCost(), scannedBytes);
     }
 
     private boolean isCompactionDue(boolean force) throws IOException {
-        return !values.retired().isEmpty() && (force || values.retiredBytes() >= compactAtBytes) && stores.canCompact();
+        return !values.retired().isEmpty() && (force || haveFilesGrown()) && stores.canCompact();
+    }
+
+    private boolean haveFilesGrown() {
+        return values.retiredBytes() - retiredBytesAfterRound
+                >= Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * reclaimCost());
     }
 
     /** Commits a new checkpoint even if nothing has changed. */

@@ -212,6 +212,36 @@ class BlobsOnDiskTest {
         assertThat(young.recovered.store().reclaimStep(true)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCostOfARoundIsKnownBeforeItReadsAGrownState(boolean afterARound) throws IOException {
+        if (afterARound) {
+            peer.clean();
+        }
+        int znodes = 500;
+        int inlineBytes = 400;
+        for (int i = 0; i < znodes; i++) {
+            peer.put("/inline-" + i, SinglePeerOnDisk.value(i, inlineBytes));
+            if (i % 100 == 0) {
+                peer.commit(); // with many dirty rows, the replica would postpone its flush
+            }
+        }
+        overwriteAll();
+
+        assertThat(peer.recovered.store().reclaimStep(false))
+                .as("a round starts for blobs that are smaller than eight times the state")
+                .isFalse();
+        peer.recovered.close();
+        peer = new SinglePeerOnDisk(files, false);
+        long stateBytes = (long) znodes * inlineBytes;
+        assertThat(peer.recovered.store().reclaimCost()).isBetween(stateBytes, 3 * stateBytes);
+
+        while ((long) writes * VALUE_BYTES < 8 * 3 * stateBytes) {
+            overwriteAll();
+        }
+        assertThat(peer.recovered.store().reclaimStep(false)).isTrue();
+    }
+
     @Test
     void onAFullDiskCompactionMovesNothingButStillDeletesGarbage() throws IOException {
         overwriteAll();
