@@ -44,6 +44,8 @@ final class OpenRecords {
     /** Indexes the records of semantics version 7. */
     private final PrefixGroups unranked = new PrefixGroups();
 
+    private final TierGroup.Chooser tiers = new TierGroup.Chooser();
+
     private long blobBytes;
     private long hash;
     private boolean dirty;
@@ -72,6 +74,7 @@ final class OpenRecords {
         OpenRecord item = new OpenRecord(
                 replaced, path, tier, from, length, itsBlobBytes, hashes.of(KEY, out.array(), from, length));
         items.add(item);
+        tiers.add(item);
         if (tier == Tier.UNRANKED) {
             unranked.add(item);
         }
@@ -138,12 +141,14 @@ final class OpenRecords {
         out = new BinaryWriter(out.size() + HEADROOM_BYTES);
         items.removeIf(item -> item.removed);
         unranked.forgetRemoved();
+        tiers.clear();
         blobBytes = 0;
         hash = 0;
         for (OpenRecord item : items) {
             int from = out.size();
             out.writeRaw(old, item.from, item.length);
             item.from = from;
+            tiers.add(item);
             blobBytes += item.blobBytes;
             hash += item.hash;
         }
@@ -160,7 +165,7 @@ final class OpenRecords {
         int before = items.size();
         long weightMax = Math.min(TIER_WEIGHT_MAX, logBytesMax / BLOCKS_PER_SEAL);
         while (weight() > weightMax || out.size() >= BLOCK_WEIGHT_MIN * BLOCKS_PER_SEAL) {
-            TierGroup group = TierGroup.heaviest(items);
+            TierGroup group = tiers.heaviest();
             blocks.accept(group, seal(group.label(), group.records()));
             compact();
         }

@@ -19,7 +19,9 @@ class TierGroupTest {
         Long replayed = Long.getLong("fluxkeeper.seed");
         (replayed == null ? LongStream.range(0, 2_000) : LongStream.of(replayed)).forEach(seed -> {
             List<OpenRecord> open = randomRecords(new SplittableRandom(seed));
-            assertThat(TierGroup.heaviest(open))
+            TierGroup.Chooser tiers = new TierGroup.Chooser();
+            open.forEach(tiers::add);
+            assertThat(tiers.heaviest())
                     .as("replay with -Dfluxkeeper.seed=%d", seed)
                     .isEqualTo(search(open));
         });

@@ -26,9 +26,11 @@ class TierPathsTest {
     })
     void onlyBriefValuesOfManySiblingsShareALabel(Tier tier, String pattern, int znodes, String asked, long horizon) {
         TierPaths paths = new TierPaths(tier, (key, bytes, from, length) -> 0);
-        paths.sealed(TierGroup.heaviest(IntStream.range(0, RECORDS)
+        OpenTier open = new OpenTier();
+        IntStream.range(0, RECORDS)
                 .mapToObj(i -> new OpenRecord(new Moment(i + 1, 0), pattern.formatted(i % znodes), tier, 0, 1, 0, 0))
-                .toList()));
+                .forEach(open::add);
+        paths.sealed(open.majority());
         paths.dropped(new Moment(RECORDS, 0));
 
         Horizons.Limit none = new Horizons.Limit(new Moment(0, 0), null);
