@@ -110,7 +110,9 @@ final class Comparison {
                 contender.warmUp(Math.min(TURN_MILLIS, stage.warmupSeconds * 1_000L - warm));
             }
         }
-        Thread.sleep(Trial.SETTLE_MILLIS);
+        for (RunningService contender : contenders) {
+            contender.settle();
+        }
         contenders.forEach(RunningService::startMeasuring);
         List<RunningService> turns = new ArrayList<>(contenders);
         for (int i = 0; i < stage.seconds; i++) {

@@ -105,7 +105,7 @@ final class RunningService implements AutoCloseable {
         long written = DiskCounter.writtenBytes(group.directory());
         paused();
         Answer answer = run(millis);
-        Thread.sleep(Trial.SETTLE_MILLIS); // let deferred work finish before the next service's round
+        settle();
 
         clientCpuMicros += ResourceUsage.cpuMicros(List.of(load.handle())) - client;
         writtenBytes += written < 0 ? -1 : DiskCounter.writtenBytes(group.directory()) - written;
@@ -113,6 +113,11 @@ final class RunningService implements AutoCloseable {
         nanos += answer.nanos();
         latencies.add(answer.latencies());
         rates.add(answer.latencies().getTotalCount() * 1e9 / answer.nanos());
+    }
+
+    /** Lets the servers finish their deferred work before another service is measured. */
+    void settle() throws InterruptedException {
+        Settling.await(() -> ResourceUsage.cpuMicros(servers), Thread::sleep);
     }
 
     /** The total GC pause time of all servers since the last call. */
