@@ -39,12 +39,19 @@ final class BlobStateStore implements StateStore {
     /** The rows that the last round read, which include those of the state files that are kept for the operator. */
     private long scannedBytes;
 
+    /**
+     * Whether a round must start as soon as it may: because it was forced while it could not, or because this state has replaced another,
+     * as after a snapshot, and that one's blobs are garbage now.
+     */
+    private boolean roundPending;
+
     private boolean hasStagedChanges;
 
     BlobStateStore(StateStore rows, BlobStateStores stores) {
         this.rows = rows;
         this.stores = stores;
         this.values = stores.values;
+        this.roundPending = hasBlobFiles();
     }
 
     @Override
@@ -52,7 +59,11 @@ final class BlobStateStore implements StateStore {
 
         BlobCompaction running = compaction;
         if (running == null) {
-            compaction = isCompactionDue(force) ? new BlobCompaction(rows, stores, this::commitAgain) : null;
+            roundPending |= force && hasBlobFiles();
+            if ((roundPending || haveFilesGrown()) && stores.canCompact()) {
+                compaction = new BlobCompaction(rows, stores, this::commitAgain);
+                roundPending = false;
+            }
         } else if (!running.step()) {
             compaction = null;
             running.close();
@@ -67,8 +78,8 @@ final class BlobStateStore implements StateStore {
         return Math.max(rows.reclaimCost(), scannedBytes);
     }
 
-    private boolean isCompactionDue(boolean force) throws IOException {
-        return !values.retired().isEmpty() && (force || haveFilesGrown()) && stores.canCompact();
+    private boolean hasBlobFiles() {
+        return !values.retired().isEmpty();
     }
 
     private boolean haveFilesGrown() {

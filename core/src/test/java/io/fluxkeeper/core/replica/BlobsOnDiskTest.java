@@ -40,6 +40,7 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.valuestore.BlobStateStores;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -218,6 +219,46 @@ class BlobsOnDiskTest {
         if (afterARound) {
             peer.clean();
         }
+        long stateBytes = growState();
+        overwriteAll();
+
+        assertThat(peer.recovered.store().reclaimStep(false))
+                .as("a round starts for blobs that are smaller than eight times the state")
+                .isFalse();
+
+        while ((long) writes * VALUE_BYTES < 8 * 3 * stateBytes) {
+            overwriteAll();
+        }
+        assertThat(peer.recovered.store().reclaimStep(false)).isTrue();
+
+        peer.recovered.close();
+        peer = new SinglePeerOnDisk(files, false);
+        assertThat(peer.recovered.store().reclaimCost()).isBetween(stateBytes, 3 * stateBytes);
+    }
+
+    @Test
+    void aNewlyOpenedStateCollectsTheGarbageOfItsPredecessor() throws IOException {
+        growState();
+
+        assertThat(new SinglePeerOnDisk(files.copy(), false).recovered.store().reclaimStep(false))
+                .isTrue();
+    }
+
+    @Test
+    void aRoundThatWasDueDuringAPauseStartsAfterIt() throws IOException {
+        growState();
+        ((BlobStateStores) peer.recovered.stores()).pauseCompactionUntilServing();
+        assertThat(peer.recovered.store().reclaimStep(true)).isFalse();
+
+        peer.recovered.stores().onServing(true);
+
+        assertThat(peer.recovered.store().reclaimStep(false)).isTrue();
+        peer.clean();
+        assertThat(peer.recovered.store().reclaimStep(false)).isFalse();
+    }
+
+    /** Adds about as much inline data as there are blobs, and returns its size. */
+    private long growState() throws IOException {
         int znodes = 500;
         int inlineBytes = 400;
         for (int i = 0; i < znodes; i++) {
@@ -226,20 +267,7 @@ class BlobsOnDiskTest {
                 peer.commit(); // with many dirty rows, the replica would postpone its flush
             }
         }
-        overwriteAll();
-
-        assertThat(peer.recovered.store().reclaimStep(false))
-                .as("a round starts for blobs that are smaller than eight times the state")
-                .isFalse();
-        peer.recovered.close();
-        peer = new SinglePeerOnDisk(files, false);
-        long stateBytes = (long) znodes * inlineBytes;
-        assertThat(peer.recovered.store().reclaimCost()).isBetween(stateBytes, 3 * stateBytes);
-
-        while ((long) writes * VALUE_BYTES < 8 * 3 * stateBytes) {
-            overwriteAll();
-        }
-        assertThat(peer.recovered.store().reclaimStep(false)).isTrue();
+        return (long) znodes * inlineBytes;
     }
 
     @Test
