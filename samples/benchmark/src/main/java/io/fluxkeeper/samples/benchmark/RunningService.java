@@ -105,11 +105,11 @@ final class RunningService implements AutoCloseable {
         long written = DiskCounter.writtenBytes(group.directory());
         paused();
         Answer answer = run(millis);
+        pausedMillis += paused();
         settle();
 
         clientCpuMicros += ResourceUsage.cpuMicros(List.of(load.handle())) - client;
         writtenBytes += written < 0 ? -1 : DiskCounter.writtenBytes(group.directory()) - written;
-        pausedMillis += paused();
         nanos += answer.nanos();
         latencies.add(answer.latencies());
         rates.add(answer.latencies().getTotalCount() * 1e9 / answer.nanos());
