@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -59,6 +60,7 @@ public final class ReplicaHarness {
 
     private final Broadcast broadcast = new Broadcast();
     private final List<ReplicaEffect> effects = new ArrayList<>();
+    private final Ensemble ensemble;
     private final StateMachine state;
     public final Replica replica;
 
@@ -132,18 +134,18 @@ public final class ReplicaHarness {
             ReplicaConfig.Bounds bounds,
             PeerAccess access,
             Map<PeerId, String> addresses) {
+        ensemble = new Ensemble(SELF, new TreeSet<>(Set.of(SELF, OTHER, new PeerId(3))), new TreeMap<>(addresses));
         ReplicaConfig config = new ReplicaConfig(
-                new Ensemble(SELF, new TreeSet<>(Set.of(SELF, OTHER, new PeerId(3))), new TreeMap<>(addresses)),
-                1,
-                TICK_MILLIS,
-                bounds,
-                "test",
-                raisesNew,
-                CheckpointBounds.DEFAULT,
-                access);
+                ensemble, 1, TICK_MILLIS, bounds, "test", raisesNew, CheckpointBounds.DEFAULT, access);
         state = new StateMachine(settings);
         replica = new Replica(config, broadcast, state, 0);
         consensus(new Input.LinkUp(OTHER, LINK, settings.semanticsVersion()));
+    }
+
+    /** Sets the voting configuration that consensus reports, and the voters that the member list asks for. */
+    public void hasVoters(JointConfig members, SortedSet<PeerId> wanted) {
+        broadcast.members = members;
+        ensemble.adoptMemberList(wanted, new TreeMap<>());
     }
 
     public ReplicaHarness leads() {
@@ -355,6 +357,7 @@ public final class ReplicaHarness {
         long batches;
         int inFlightMax = Integer.MAX_VALUE;
         boolean handingOver;
+        private @Nullable JointConfig members;
         private long counter;
         private Zxid previous = Zxid.ZERO;
         private long chain = ChainHash.EMPTY;
@@ -446,7 +449,7 @@ public final class ReplicaHarness {
 
         @Override
         public @Nullable JointConfig members() {
-            return null;
+            return members;
         }
 
         @Override

@@ -530,7 +530,7 @@ public sealed interface ServerReply {
      *
      * @param address {@code HOST:PEERPORT:CLIENTPORT}; null if the replying peer does not know the address
      * @param wanted the desired role: {@code voter}, {@code observer}, or {@code none} for a peer being removed
-     * @param votes whether the peer currently votes
+     * @param votes whether the peer is a voter. It matches {@code wanted} only once the change of the peer's role is committed
      */
     record Member(PeerId peer, @Nullable String address, String wanted, boolean votes) {}
 

@@ -45,10 +45,14 @@ public record JointConfig(VoterSet committed, List<VoterSet> proposed) {
         return merge(new JointConfig(next, List.of()));
     }
 
+    /** The committed configuration, and then the proposed ones. */
+    public Stream<VoterSet> voterSets() {
+        return Stream.concat(Stream.of(committed), proposed.stream());
+    }
+
     /** Whether the voters of a committed or proposed membership change lack any of these peers. */
     boolean hasChangeWithoutSomeOf(Collection<PeerId> peers) {
-        return Stream.concat(Stream.of(committed), proposed.stream())
-                .anyMatch(set -> set.number() > 0 && !set.peers().containsAll(peers));
+        return voterSets().anyMatch(set -> set.number() > 0 && !set.peers().containsAll(peers));
     }
 
     public Quorum quorum() {

@@ -328,10 +328,9 @@ public final class MembershipProcessor implements ReplicaProcessor {
         List<ServerReply.Member> listed = new ArrayList<>();
         for (PeerId peer : all) {
             String clientAddress = addresses.clientAddress(peer, wanted);
-            String desiredRole = ensemble.voters().contains(peer)
-                    ? "voter"
-                    : ensemble.addresses().containsKey(peer) ? "observer" : "none";
-            boolean votes = members != null && votes(members.committed(), members.proposed(), peer);
+            boolean shouldVote = ensemble.voters().contains(peer);
+            String desiredRole = shouldVote ? "voter" : ensemble.addresses().containsKey(peer) ? "observer" : "none";
+            boolean votes = members != null && votes(members, peer, shouldVote);
             listed.add(new ServerReply.Member(peer, clientAddress, desiredRole, votes));
         }
         Znode znode = context.state.tree().get(MemberList.PATH);
@@ -357,8 +356,14 @@ public final class MembershipProcessor implements ReplicaProcessor {
                 pendingSyncs);
     }
 
-    private static boolean votes(VoterSet committed, List<VoterSet> proposed, PeerId peer) {
-        return committed.peers().contains(peer)
-                || proposed.stream().anyMatch(set -> set.peers().contains(peer));
+    /**
+     * Callers take a change for complete once every peer has its wanted role, and may then stop the old voters. A joint configuration
+     * still needs their majority, so a peer gains or loses its vote only when all of the configuration's voter sets agree.
+     */
+    private static boolean votes(JointConfig members, PeerId peer, boolean shouldVote) {
+        Predicate<VoterSet> hasPeer = set -> set.peers().contains(peer);
+        return shouldVote
+                ? members.voterSets().allMatch(hasPeer)
+                : members.voterSets().anyMatch(hasPeer);
     }
 }

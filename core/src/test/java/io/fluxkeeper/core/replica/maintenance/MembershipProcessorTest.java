@@ -6,6 +6,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -30,8 +31,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The member list is validated, stored in the tree, and determines the links between peers. */
 class MembershipProcessorTest {
@@ -178,6 +183,41 @@ class MembershipProcessorTest {
                     assertThat(members.version()).isZero();
                     assertThat(members.members()).isNotEmpty();
                 });
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        // committed, proposed and wanted voters, and the peers that are reported to vote
+        "growing,             1,    123,  123,  1",
+        "grown,               123,  '',   123,  123",
+        "shrinking,           123,  12,   12,   123",
+        "shrunk,              12,   '',   12,   12",
+        "replacing,           123,  124,  124,  123",
+        "addition cancelled,  123,  1234, 123,  1234",
+        "removal cancelled,   123,  12,   123,  12"
+    })
+    void votesMatchTheWantedRolesOnlyOnceTheChangeIsCommitted(
+            String situation, String committed, String proposed, String wanted, String voting) {
+        peer.leads();
+        JointConfig before = JointConfig.initial(ids(committed));
+        peer.hasVoters(
+                proposed.isEmpty()
+                        ? before
+                        : before.enterJoint(before.committed().next(1, ids(proposed))),
+                ids(wanted));
+
+        ServerReply.Members members = (ServerReply.Members) ask(ANYBODY, new ClientRequest.ListMembers());
+
+        assertThat(members.members())
+                .as(situation)
+                .filteredOn(ServerReply.Member::votes)
+                .extracting(ServerReply.Member::peer)
+                .containsExactlyElementsOf(ids(voting));
+    }
+
+    private static SortedSet<PeerId> ids(String digits) {
+        return new TreeSet<>(
+                digits.chars().mapToObj(digit -> new PeerId(digit - '0')).toList());
     }
 
     @Test
