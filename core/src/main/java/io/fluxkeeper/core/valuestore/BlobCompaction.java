@@ -56,8 +56,8 @@ final class BlobCompaction implements Closeable {
         this.values = stores.values;
         this.commit = commit;
         this.marked = store.meta();
-        Set<BlobFile> retired = new HashSet<>(values.retired());
-        this.deletable = values.holds().neededByCurrentReaders().negate().and(retired::contains);
+        Set<BlobFile> compactable = stores.compactableFiles();
+        this.deletable = values.holds().neededByCurrentReaders().negate().and(compactable::contains);
         this.marking = new BlobMarker(store, stores.states);
         this.writer = values.writer();
     }

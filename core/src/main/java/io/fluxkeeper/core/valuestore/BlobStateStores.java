@@ -2,6 +2,7 @@ package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.journal.BlobFile;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDirectory;
@@ -12,6 +13,8 @@ import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateStores.StateReceiver;
 import io.fluxkeeper.core.store.StateTable;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Combines state files with their blobs in {@link BlobFiles}, so that callers see complete states. */
@@ -19,6 +22,12 @@ public final class BlobStateStores implements StateStores {
     final StateDirectory states;
     final BlobFiles values;
     private volatile boolean compactionPaused;
+
+    /**
+     * The blob files that existed when this peer began to lead beside a damaged state file; null if it has not. A leader keeps that state
+     * file, whose references cannot be marked, but it cannot refer to later blob files.
+     */
+    private @Nullable Set<BlobFile> filesOfDamagedState;
 
     public BlobStateStores(StateDirectory states, BlobFiles values) {
         this.states = states;
@@ -45,11 +54,20 @@ public final class BlobStateStores implements StateStores {
 
     /**
      * Whether blob compaction may run. It must not run while it is paused, while a received snapshot awaits
-     * installation, or while a damaged state file exists. In those cases the mark phase could miss blobs that are still
-     * needed.
+     * installation, or while a damaged state file awaits its repair. In those cases the mark phase could miss blobs that
+     * are still needed.
      */
     boolean canCompact() throws IOException {
-        return !compactionPaused && states.names().size() == 1 && !states.hasDamaged();
+        return !compactionPaused && states.names().size() == 1 && (filesOfDamagedState != null || !states.hasDamaged());
+    }
+
+    /** The files that a round may delete if no reader needs them. */
+    Set<BlobFile> compactableFiles() throws IOException {
+        Set<BlobFile> files = new HashSet<>(values.retired());
+        if (filesOfDamagedState != null && states.hasDamaged()) {
+            files.removeAll(filesOfDamagedState);
+        }
+        return files;
     }
 
     @Override
@@ -94,5 +112,8 @@ public final class BlobStateStores implements StateStores {
     public void onServing(boolean follows) throws IOException {
         compactionPaused = false;
         states.onServing(follows);
+        if (filesOfDamagedState == null && states.hasDamaged()) {
+            filesOfDamagedState = Set.copyOf(values.all());
+        }
     }
 }

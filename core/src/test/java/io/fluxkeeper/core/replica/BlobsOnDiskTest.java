@@ -480,6 +480,27 @@ class BlobsOnDiskTest {
     }
 
     @Test
+    void aLeaderThatKeepsADamagedStateFileCollectsOnlyLaterGarbage() throws IOException {
+        files.create("damaged-state-0.mv").close();
+        List<byte[]> ofDamagedState = List.copyOf(written.values());
+        peer.recovered.stores().onServing(false);
+        overwriteAll();
+        List<byte[]> later = List.copyOf(written.values());
+        peer.recovered.stores().onServing(false);
+        overwriteAll();
+        overwriteAll();
+
+        peer.clean();
+        assertThat(ofDamagedState).allMatch(value -> !filesWith(value).isEmpty());
+        assertThat(later).anyMatch(value -> filesWith(value).isEmpty());
+        assertHas(peer, written);
+
+        files.delete("damaged-state-0.mv");
+        peer.clean();
+        assertThat(ofDamagedState).anyMatch(value -> filesWith(value).isEmpty());
+    }
+
+    @Test
     void snapshotCopyFailsUntilCorruptBlobsAreRepairedOrMarkedLost() throws IOException {
         flipABitOf("/kept-3");
         flipABitOf("/kept-20");
