@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * @param all whether the peers that are not named are removed
  */
 record MembershipChange(ServerReply.Members before, Map<Integer, String> changes, boolean all) {
+    private static final String VOTER = "voter";
+    private static final String OBSERVER = "observer";
+
     private boolean removes(int id) {
         return changes.containsKey(id) ? EnsembleMembers.NONE.equals(changes.get(id)) : all;
     }
@@ -57,14 +60,28 @@ record MembershipChange(ServerReply.Members before, Map<Integer, String> changes
                 && !isOverriddenIn(now);
     }
 
-    /** Whether a later change has taken back an addition or a removal of this one. */
+    /** Whether a later change has taken back an addition, a removal or a change of role. */
     boolean isOverriddenIn(ServerReply.Members now) {
-        List<Integer> wanted = now.members().stream()
-                .filter(member -> !member.wanted().equals(EnsembleMembers.NONE))
-                .map(member -> member.peer().value())
-                .toList();
         return Stream.concat(changes.keySet().stream(), removed().stream())
-                .anyMatch(id -> removes(id) == wanted.contains(id));
+                .anyMatch(id -> !wantedRole(now, id).equals(requestedRole(id)));
+    }
+
+    private String requestedRole(int id) {
+        if (removes(id)) {
+            return EnsembleMembers.NONE;
+        }
+        String member = Objects.requireNonNull(changes.get(id));
+        boolean observes = member.endsWith(":" + OBSERVER)
+                || !member.endsWith(":" + VOTER) && wantedRole(before, id).equals(OBSERVER);
+        return observes ? OBSERVER : VOTER;
+    }
+
+    private static String wantedRole(ServerReply.Members list, int id) {
+        return list.members().stream()
+                .filter(member -> member.peer().value() == id)
+                .map(Member::wanted)
+                .findAny()
+                .orElse(EnsembleMembers.NONE);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.znode.MemberList;
@@ -11,6 +12,7 @@ import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output, changes and errors of {@code fluxkeeper ensemble}. */
 @Timeout(120)
@@ -111,6 +114,28 @@ class EnsembleCommandTest {
 
             assertThat(run.code()).isEqualTo(3);
             assertThat(run.err()).contains("recorded, but not complete: peer 4 has no vote yet (not reached)");
+        } finally {
+            commands.run("ensemble", "4=none");
+            TestPorts.giveBack(ports);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ":voter"})
+    void aWaitingCommandFailsIfALaterChangeTakesBackItsRole(String role) throws Exception {
+        List<Integer> ports = TestPorts.take(2);
+        String absent = "4=127.0.0.1:" + ports.get(0) + ":" + ports.get(1);
+        try {
+            FutureTask<Run> waiting =
+                    new FutureTask<>(() -> commands.run("ensemble", "--timeout", "1m", absent + role));
+            new Thread(waiting).start();
+            await().atMost(SOON)
+                    .until(() -> commands.run("ensemble").lines().stream().anyMatch(line -> line.startsWith("4 ")));
+
+            assertThat(row(commands.run("ensemble", absent + ":observer"), 4)).containsSequence("observer", "no");
+
+            assertThat(waiting.get().code()).isOne();
+            assertThat(waiting.get().err()).contains("a later change has overridden it");
         } finally {
             commands.run("ensemble", "4=none");
             TestPorts.giveBack(ports);
