@@ -4,7 +4,10 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.membership.VoterTracker;
 import io.fluxkeeper.core.value.BlobSource;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +87,9 @@ public interface AtomicBroadcast {
 
     /** The voting configuration as this peer knows it; null if it knows none yet. */
     @Nullable JointConfig members();
+
+    /** See {@link VoterTracker#voterSetsInUse}. */
+    List<VoterSet> voterSetsInUse();
 
     /** See {@link LinkedPeer#mayBeReplaced}. */
     default boolean mayBeReplaced() {

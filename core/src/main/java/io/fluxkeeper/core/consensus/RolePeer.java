@@ -10,7 +10,9 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.MembershipStatus;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.value.BlobSource;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -327,6 +329,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     @Override
     public final @Nullable JointConfig members() {
         return peer.voterTracker.members();
+    }
+
+    @Override
+    public final List<VoterSet> voterSetsInUse() {
+        return peer.voterTracker.voterSetsInUse(peer.isMembershipDurable());
     }
 
     @Override

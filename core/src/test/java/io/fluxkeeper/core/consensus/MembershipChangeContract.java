@@ -11,6 +11,7 @@ import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -151,6 +152,52 @@ public abstract class MembershipChangeContract {
         cluster.crash(cluster.host(3));
         cluster.runUntil("2 and 4 serve", () -> served(cluster, 2, 4));
         commit(cluster, "b");
+    }
+
+    @Test
+    void theOldVotersStayInUseUntilAQuorumOfTheNewOnesHasStoredTheCommit() {
+        BroadcastCluster cluster = serving(3, 1);
+        BroadcastHost leader = cluster.leader();
+        TreeSet<PeerId> all = peers(1, 2, 3);
+        restart(cluster, all, 2);
+        restart(cluster, all, 3);
+        write(cluster, all, 1, 2, 3);
+        cluster.runUntil(
+                "all have stored the joint configuration",
+                () -> cluster.hosts().stream().allMatch(host -> {
+                    JointConfig stored = host.disk().memory().members();
+                    return stored != null && !stored.proposed().isEmpty();
+                }));
+        cluster.hosts().forEach(host -> host.diskHeld = true);
+        cluster.runUntil(
+                "the leader commits",
+                () -> leader.broadcast().members().proposed().isEmpty());
+        assertThat(votersInUse(leader)).as("nobody has stored it").containsExactly(peers(1), all);
+
+        leader.diskHeld = false;
+        cluster.ticks(2);
+        assertThat(votersInUse(leader)).as("only the leader has stored it").containsExactly(peers(1), all);
+
+        cluster.host(2).diskHeld = false;
+        cluster.ticks(2);
+        assertThat(votersInUse(leader)).containsExactly(all);
+        assertThat(votersInUse(cluster.host(2))).containsExactly(all);
+
+        cluster.crash(leader);
+        cluster.host(3).diskHeld = false;
+        assertThat(votersInUse(cluster.host(2)))
+                .as("a crash does not reopen the change")
+                .containsExactly(all);
+        cluster.runUntil(
+                "2 and 3 elect a leader", () -> cluster.hosts().stream().anyMatch(MembershipChangeContract::leads));
+        commit(cluster, "a");
+    }
+
+    private static List<SortedSet<PeerId>> votersInUse(BroadcastHost host) {
+        return host.broadcast().voterSetsInUse().stream()
+                .map(VoterSet::peers)
+                .distinct()
+                .toList();
     }
 
     @Test

@@ -11,8 +11,10 @@ import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A broadcast that delivers proposals at the end of the batch unless they are held; the test sets its status. */
@@ -75,6 +77,11 @@ public final class FakeBroadcast implements AtomicBroadcast {
     @Override
     public Availability availability() {
         return status.role() == Role.LEADING ? availability : Availability.NOT_LEADING;
+    }
+
+    @Override
+    public List<VoterSet> voterSetsInUse() {
+        return List.of();
     }
 
     @Override

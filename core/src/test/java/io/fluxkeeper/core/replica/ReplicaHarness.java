@@ -15,6 +15,7 @@ import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
@@ -142,9 +143,9 @@ public final class ReplicaHarness {
         consensus(new Input.LinkUp(OTHER, LINK, settings.semanticsVersion()));
     }
 
-    /** Sets the voting configuration that consensus reports, and the voters that the member list asks for. */
-    public void hasVoters(JointConfig members, SortedSet<PeerId> wanted) {
-        broadcast.members = members;
+    /** Sets the voter sets that consensus reports, and the voters that the member list asks for. */
+    public void hasVoters(List<VoterSet> inUse, SortedSet<PeerId> wanted) {
+        broadcast.voterSets = inUse;
         ensemble.adoptMemberList(wanted, new TreeMap<>());
     }
 
@@ -357,7 +358,7 @@ public final class ReplicaHarness {
         long batches;
         int inFlightMax = Integer.MAX_VALUE;
         boolean handingOver;
-        private @Nullable JointConfig members;
+        private List<VoterSet> voterSets = List.of();
         private long counter;
         private Zxid previous = Zxid.ZERO;
         private long chain = ChainHash.EMPTY;
@@ -449,7 +450,12 @@ public final class ReplicaHarness {
 
         @Override
         public @Nullable JointConfig members() {
-            return members;
+            return null;
+        }
+
+        @Override
+        public List<VoterSet> voterSetsInUse() {
+            return voterSets;
         }
 
         @Override

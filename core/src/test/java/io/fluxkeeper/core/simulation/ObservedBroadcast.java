@@ -9,7 +9,9 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.value.BlobSource;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps a broadcast so that the checkers see delivered entries, snapshots and read indexes before the replica does. */
@@ -119,6 +121,11 @@ final class ObservedBroadcast implements AtomicBroadcast {
     @Override
     public Zxid lastTrimmed() {
         return observed.lastTrimmed();
+    }
+
+    @Override
+    public List<VoterSet> voterSetsInUse() {
+        return observed.voterSetsInUse();
     }
 
     @Override

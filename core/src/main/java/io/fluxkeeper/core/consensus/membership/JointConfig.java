@@ -46,7 +46,7 @@ public record JointConfig(VoterSet committed, List<VoterSet> proposed) {
     }
 
     /** The committed configuration, and then the proposed ones. */
-    public Stream<VoterSet> voterSets() {
+    Stream<VoterSet> voterSets() {
         return Stream.concat(Stream.of(committed), proposed.stream());
     }
 

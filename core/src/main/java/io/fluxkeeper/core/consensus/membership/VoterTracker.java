@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ public final class VoterTracker {
 
     /** The highest of this peer's boot numbers that any other peer reports having seen. */
     private long highestReportedBoot;
+
+    /** The committed configuration before the latest changes; null once a quorum is known to have stored the current one. */
+    private @Nullable VoterSet previous;
 
     /** Callbacks to the owning peer. */
     public interface Callbacks {
@@ -64,6 +68,31 @@ public final class VoterTracker {
     /** The voting configuration; null if this peer has not joined an ensemble or has not learned it yet. */
     public @Nullable JointConfig members() {
         return persisted.members();
+    }
+
+    /**
+     * The voter sets whose majorities the ensemble may still need; empty if this peer knows no configuration. The old voters count until
+     * a quorum of the new ones has stored the commit, because the loss of this peer could leave the others in the joint configuration.
+     *
+     * @param durable whether this peer has stored its membership state
+     */
+    public List<VoterSet> voterSetsInUse(boolean durable) {
+        JointConfig members = persisted.members();
+        if (members == null) {
+            return List.of();
+        }
+        Stream<VoterSet> old = isCommitStoredByQuorum(durable) ? Stream.empty() : Stream.ofNullable(previous);
+        return Stream.concat(old, members.voterSets()).toList();
+    }
+
+    /** The other peers report only what they have stored. */
+    private boolean isCommitStoredByQuorum(boolean durable) {
+        VoterSet committed = Objects.requireNonNull(persisted.members()).committed();
+        return new Quorum(committed.peers()).isReachedWhere(voter -> {
+            MembershipState state = received.get(voter);
+            JointConfig theirs = state == null ? null : state.members();
+            return voter.equals(ensemble.self()) ? durable : theirs != null && committed.equals(theirs.committed());
+        });
     }
 
     /** The peer's latest {@link MembershipState}; null if it is not connected or runs an early release. */
@@ -215,6 +244,9 @@ public final class VoterTracker {
      * configuration reports it, because the others may not know that it has been overruled.
      */
     public void publish() {
+        if (previous != null && isCommitStoredByQuorum(true)) {
+            previous = null;
+        }
         VoterSet committed =
                 persisted.members() == null ? null : persisted.members().committed();
         boolean hearsay =
@@ -303,6 +335,9 @@ public final class VoterTracker {
 
     private void change(PersistedMembership next, Callbacks callbacks) {
         if (!next.equals(persisted)) {
+            if (previous == null && persisted.members() != null) {
+                previous = persisted.members().committed();
+            }
             persisted = next;
             quorum = quorumOf(next.members());
             callbacks.persistMembership(next);

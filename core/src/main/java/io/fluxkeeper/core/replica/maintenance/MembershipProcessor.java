@@ -194,10 +194,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     @Override
     public void endOfBatch() {
-        Znode znode = context.state.tree().get(MemberList.PATH);
-        if (znode != null && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS) {
-            readList(znode);
-        }
+        readList();
         boolean serves = context.status.serving();
         if (!serves) {
             avoidIfReplaced();
@@ -238,8 +235,11 @@ public final class MembershipProcessor implements ReplicaProcessor {
         }
     }
 
-    private void readList(Znode znode) {
-        if (!znode.mzxid().equals(listZxid)) {
+    private void readList() {
+        Znode znode = context.state.tree().get(MemberList.PATH);
+        if (znode != null
+                && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS
+                && !znode.mzxid().equals(listZxid)) {
             listZxid = znode.mzxid();
             MemberList list = MemberList.of(znode.data()); // cannot fail: the list was validated before it was logged
             // A list that replaces a trusted one while this peer runs cannot have come with a copied directory.
@@ -318,19 +318,18 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     /** Builds the response to a client's request for the member list. */
     public ServerReply.Members toReply() {
+        readList(); // a change of leader applies transactions before the batch ends
         Ensemble ensemble = context.config.ensemble();
-        JointConfig members = context.broadcast.members();
+        List<VoterSet> voterSets = context.broadcast.voterSetsInUse();
         TreeSet<PeerId> all = new TreeSet<>(ensemble.addresses().keySet());
         all.addAll(ensemble.voters());
-        if (members != null) {
-            all.addAll(members.quorum().voters());
-        }
+        voterSets.forEach(set -> all.addAll(set.peers()));
         List<ServerReply.Member> listed = new ArrayList<>();
         for (PeerId peer : all) {
             String clientAddress = addresses.clientAddress(peer, wanted);
             boolean shouldVote = ensemble.voters().contains(peer);
             String desiredRole = shouldVote ? "voter" : ensemble.addresses().containsKey(peer) ? "observer" : "none";
-            boolean votes = members != null && votes(members, peer, shouldVote);
+            boolean votes = !voterSets.isEmpty() && votes(voterSets, peer, shouldVote);
             listed.add(new ServerReply.Member(peer, clientAddress, desiredRole, votes));
         }
         Znode znode = context.state.tree().get(MemberList.PATH);
@@ -357,13 +356,13 @@ public final class MembershipProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Callers take a change for complete once every peer has its wanted role, and may then stop the old voters. A joint configuration
-     * still needs their majority, so a peer gains or loses its vote only when all of the configuration's voter sets agree.
+     * Callers take a change for complete once every peer has its wanted role, and may then stop the old voters. So a peer gains or loses
+     * its vote only when all voter sets agree.
      */
-    private static boolean votes(JointConfig members, PeerId peer, boolean shouldVote) {
+    private static boolean votes(List<VoterSet> voterSets, PeerId peer, boolean shouldVote) {
         Predicate<VoterSet> hasPeer = set -> set.peers().contains(peer);
         return shouldVote
-                ? members.voterSets().allMatch(hasPeer)
-                : members.voterSets().anyMatch(hasPeer);
+                ? voterSets.stream().allMatch(hasPeer)
+                : voterSets.stream().anyMatch(hasPeer);
     }
 }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -34,6 +37,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,11 +203,11 @@ class MembershipProcessorTest {
     void votesMatchTheWantedRolesOnlyOnceTheChangeIsCommitted(
             String situation, String committed, String proposed, String wanted, String voting) {
         peer.leads();
-        JointConfig before = JointConfig.initial(ids(committed));
         peer.hasVoters(
-                proposed.isEmpty()
-                        ? before
-                        : before.enterJoint(before.committed().next(1, ids(proposed))),
+                Stream.of(committed, proposed)
+                        .filter(set -> !set.isEmpty())
+                        .map(set -> VoterSet.initial(ids(set)))
+                        .toList(),
                 ids(wanted));
 
         ServerReply.Members members = (ServerReply.Members) ask(ANYBODY, new ClientRequest.ListMembers());
@@ -213,6 +217,25 @@ class MembershipProcessorTest {
                 .filteredOn(ServerReply.Member::votes)
                 .extracting(ServerReply.Member::peer)
                 .containsExactlyElementsOf(ids(voting));
+    }
+
+    @Test
+    void aReplyRightAfterAChangeOfLeaderShowsTheListOfItsVersion() {
+        ReplicaHarness listed = ReplicaHarness.leadingAt("a:1:2");
+        listed.drain(ReplicaHarness.asks(1, "first", write(LIST))).deliverAll();
+        listed.drain(ReplicaHarness.asks(1, "second", change("1=a:1:2\n2=c:9:2\n")));
+        listed.broadcastEmits(
+                listed.deliverOldest(),
+                new Effect.StatusChanged(
+                        new Effect.Status(Role.FOLLOWING, Membership.FOUNDED, 2, ReplicaHarness.OTHER, 1, true, null)));
+
+        listed.drain(
+                new ReplicaInput.Consensus(new Input.Tick()),
+                ReplicaHarness.asks(2, "members", new ClientRequest.ListMembers()));
+
+        ServerReply.Members members = (ServerReply.Members) listed.reply("members");
+        assertThat(members.version()).isOne();
+        assertThat(members.members()).extracting(ServerReply.Member::address).contains("c:9:2");
     }
 
     private static SortedSet<PeerId> ids(String digits) {

@@ -102,8 +102,8 @@ final class MembershipMutants {
                             "members in a state file or a transfer are overlooked",
                             "liveness, newcomers are near",
                             "replica/maintenance/MembershipProcessor",
-                            "if (!znode.mzxid().equals(listZxid)) {",
-                            "if (!znode.mzxid().equals(listZxid) && znode.mzxid().equals(context.state.applied())) {")
+                            "&& !znode.mzxid().equals(listZxid)) {",
+                            "&& !znode.mzxid().equals(listZxid) && znode.mzxid().equals(context.state.applied())) {")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a newcomer counts before it is near",
