@@ -333,7 +333,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     @Override
     public final List<VoterSet> voterSetsInUse() {
-        return peer.voterTracker.voterSetsInUse(peer.isMembershipDurable());
+        return peer.voterTracker.voterSetsInUse();
     }
 
     @Override

@@ -155,19 +155,14 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void theOldVotersStayInUseUntilAQuorumOfTheNewOnesHasStoredTheCommit() {
+    void theOldVotersStayInUseUntilAnotherVoterHasStoredTheCommit() {
         BroadcastCluster cluster = serving(3, 1);
         BroadcastHost leader = cluster.leader();
         TreeSet<PeerId> all = peers(1, 2, 3);
         restart(cluster, all, 2);
         restart(cluster, all, 3);
         write(cluster, all, 1, 2, 3);
-        cluster.runUntil(
-                "all have stored the joint configuration",
-                () -> cluster.hosts().stream().allMatch(host -> {
-                    JointConfig stored = host.disk().memory().members();
-                    return stored != null && !stored.proposed().isEmpty();
-                }));
+        awaitJointConfiguration(cluster);
         cluster.hosts().forEach(host -> host.diskHeld = true);
         cluster.runUntil(
                 "the leader commits",
@@ -191,6 +186,51 @@ public abstract class MembershipChangeContract {
         cluster.runUntil(
                 "2 and 3 elect a leader", () -> cluster.hosts().stream().anyMatch(MembershipChangeContract::leads));
         commit(cluster, "a");
+    }
+
+    @Test
+    void aFollowerThatReachesOnlyItsLeaderSeesTheChangeComplete() {
+        BroadcastCluster cluster = serving(4, 3);
+        TreeSet<PeerId> all = peers(1, 2, 3, 4);
+        List<BroadcastHost> followers =
+                cluster.followers().stream().filter(BroadcastHost::isUp).toList();
+        BroadcastHost follower = followers.get(0);
+        int[] running = {cluster.leader().id().value(), follower.id().value(), 4};
+        cluster.crash(followers.get(1));
+        restart(cluster, all, 4);
+        cluster.cut(follower, cluster.host(4));
+        write(cluster, all, running);
+
+        cluster.runUntil("the change is committed", () -> settled(cluster, all, running));
+
+        assertThat(votersInUse(follower)).containsExactly(all);
+    }
+
+    @Test
+    void aRemovedLeaderAdvisesItsStopOnlyOnceANewVoterHasStoredTheCommit() {
+        BroadcastCluster cluster = serving(3, 3);
+        BroadcastHost removed = cluster.leader();
+        List<BroadcastHost> remaining = cluster.followers();
+        write(cluster, new TreeSet<>(remaining.stream().map(BroadcastHost::id).toList()), 1, 2, 3);
+        awaitJointConfiguration(cluster);
+        remaining.forEach(host -> host.diskHeld = true);
+
+        cluster.runUntil("it leads no more", () -> removed.role() != Role.LEADING);
+        assertThat(removed.status().note()).contains("keep it running");
+
+        remaining.forEach(host -> host.diskHeld = false);
+        cluster.ticks(2);
+        cluster.isolate(removed); // as the members do with a removed peer
+        assertThat(removed.status().note()).contains("is no longer a member: stop it");
+    }
+
+    private static void awaitJointConfiguration(BroadcastCluster cluster) {
+        cluster.runUntil(
+                "all have stored the joint configuration",
+                () -> cluster.hosts().stream().allMatch(host -> {
+                    JointConfig stored = host.disk().memory().members();
+                    return stored != null && !stored.proposed().isEmpty();
+                }));
     }
 
     private static List<SortedSet<PeerId>> votersInUse(BroadcastHost host) {

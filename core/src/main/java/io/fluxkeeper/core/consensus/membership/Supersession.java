@@ -98,13 +98,19 @@ public final class Supersession {
         PeerId self = peer.self();
         JointConfig known = peer.voterTracker.members();
         boolean votes = known == null || reportedCommit == null
-                ? peer.voterTracker.isVoter(self)
+                ? mayStillVote()
                 : known.commit(reportedCommit).quorum().voters().contains(self);
         return votes
                 ? "peer " + self
                         + " is being removed, but a quorum may still need its vote: keep it running until `fluxkeeper ensemble` no longer lists it"
                 : "peer " + self + " is no longer a member: stop it, or add it again with `fluxkeeper ensemble " + self
                         + "=HOST:PEERPORT:CLIENTPORT`";
+    }
+
+    private boolean mayStillVote() {
+        return peer.voterTracker.isVoter(peer.self())
+                || peer.voterTracker.voterSetsInUse().stream()
+                        .anyMatch(set -> set.peers().contains(peer.self()));
     }
 
     /** A message for the operator; empty unless this peer is superseded. */

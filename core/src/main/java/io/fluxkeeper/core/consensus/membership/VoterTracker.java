@@ -26,7 +26,7 @@ public final class VoterTracker {
     /** The highest of this peer's boot numbers that any other peer reports having seen. */
     private long highestReportedBoot;
 
-    /** The committed configuration before the latest changes; null once a quorum is known to have stored the current one. */
+    /** The committed configuration before the latest changes; null once the current one no longer depends on this peer. */
     private @Nullable VoterSet previous;
 
     /** Callbacks to the owning peer. */
@@ -72,26 +72,21 @@ public final class VoterTracker {
 
     /**
      * The voter sets whose majorities the ensemble may still need; empty if this peer knows no configuration. The old voters count until
-     * a quorum of the new ones has stored the commit, because the loss of this peer could leave the others in the joint configuration.
-     *
-     * @param durable whether this peer has stored its membership state
+     * another new voter has stored the commit, because the loss of this peer could leave the others in the joint configuration.
      */
-    public List<VoterSet> voterSetsInUse(boolean durable) {
+    public List<VoterSet> voterSetsInUse() {
         JointConfig members = persisted.members();
-        if (members == null) {
-            return List.of();
-        }
-        Stream<VoterSet> old = isCommitStoredByQuorum(durable) ? Stream.empty() : Stream.ofNullable(previous);
-        return Stream.concat(old, members.voterSets()).toList();
+        return members == null
+                ? List.of()
+                : Stream.concat(Stream.ofNullable(previous), members.voterSets())
+                        .toList();
     }
 
-    /** The other peers report only what they have stored. */
-    private boolean isCommitStoredByQuorum(boolean durable) {
-        VoterSet committed = Objects.requireNonNull(persisted.members()).committed();
-        return new Quorum(committed.peers()).isReachedWhere(voter -> {
-            MembershipState state = received.get(voter);
+    /** Peers report only what they have stored. A quorum of reports is not required, because a follower may reach only its leader. */
+    private boolean isReportedByVoter(VoterSet committed) {
+        return committed.peers().stream().map(received::get).anyMatch(state -> {
             JointConfig theirs = state == null ? null : state.members();
-            return voter.equals(ensemble.self()) ? durable : theirs != null && committed.equals(theirs.committed());
+            return theirs != null && committed.equals(theirs.committed());
         });
     }
 
@@ -237,6 +232,10 @@ public final class VoterTracker {
             next = next.met(from, peerState.boots().last());
         }
         change(next, callbacks);
+        JointConfig members = persisted.members();
+        if (members != null && isReportedByVoter(members.committed())) {
+            previous = null;
+        }
     }
 
     /**
@@ -244,7 +243,7 @@ public final class VoterTracker {
      * configuration reports it, because the others may not know that it has been overruled.
      */
     public void publish() {
-        if (previous != null && isCommitStoredByQuorum(true)) {
+        if (previous != null && isSoleVoter()) {
             previous = null;
         }
         VoterSet committed =
