@@ -224,6 +224,22 @@ public abstract class MembershipChangeContract {
         assertThat(removed.status().note()).contains("is no longer a member: stop it");
     }
 
+    @Test
+    void aRejectionFromBeforeTheChangeDoesNotMakeARemovedLeaderAdviseItsStop() {
+        BroadcastCluster cluster = serving(3, 3);
+        BroadcastHost removed = cluster.leader();
+        List<BroadcastHost> remaining = cluster.followers();
+        VoterSet old = removed.disk().memory().members().committed();
+        noteAfterExclusion(removed, remaining.get(0).id().value(), old);
+        write(cluster, new TreeSet<>(remaining.stream().map(BroadcastHost::id).toList()), 1, 2, 3);
+        awaitJointConfiguration(cluster);
+        remaining.forEach(host -> host.diskHeld = true);
+
+        cluster.runUntil("it leads no more", () -> removed.role() != Role.LEADING);
+
+        assertThat(removed.status().note()).contains("keep it running");
+    }
+
     private static void awaitJointConfiguration(BroadcastCluster cluster) {
         cluster.runUntil(
                 "all have stored the joint configuration",
@@ -699,16 +715,24 @@ public abstract class MembershipChangeContract {
         BroadcastCluster cluster = serving(3, 3);
         cluster.crash(cluster.host(1));
         cluster.crash(cluster.host(2));
-        write(cluster, peers(1, 2), 3);
+        write(cluster, peers(1), 3);
         cluster.runUntil("it stops serving", () -> !served(cluster, 3));
         VoterSet old = cluster.host(3).disk().memory().members().committed();
+        VoterSet next = old.next(1, peers(1));
+        BroadcastHost removed = cluster.host(3);
 
-        assertThat(noteAfterExclusion(cluster, 3, old)).contains("keep it running");
-        assertThat(noteAfterExclusion(cluster, 3, old.next(1, peers(1, 2)))).contains("no longer a member: stop it");
+        assertThat(noteAfterExclusion(removed, 1, old)).contains("keep it running");
+        assertThat(noteAfterExclusion(removed, 2, next))
+                .as("only a peer that is removed too has stored the commit")
+                .contains("keep it running");
+        assertThat(noteAfterExclusion(removed, 1, next)).contains("no longer a member: stop it");
+        assertThat(noteAfterExclusion(removed, 2, old))
+                .as("a lagging peer does not take the advice back")
+                .contains("no longer a member: stop it");
     }
 
-    private static String noteAfterExclusion(BroadcastCluster cluster, int id, VoterSet voters) {
-        cluster.host(id).handle(new Input.Excluded(new PeerId(1), new MembershipReport(voters, new TreeMap<>())));
-        return cluster.host(id).status().note();
+    private static String noteAfterExclusion(BroadcastHost host, int by, VoterSet voters) {
+        host.handle(new Input.Excluded(new PeerId(by), new MembershipReport(voters, new TreeMap<>())));
+        return host.status().note();
     }
 }

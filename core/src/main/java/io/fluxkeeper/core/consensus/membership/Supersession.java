@@ -18,7 +18,10 @@ public final class Supersession {
 
     private long reportedUntil;
 
-    /** The committed configuration in the latest rejection. A removed voter loses its links before it hears of that commit. */
+    /**
+     * The newest committed configuration that one of its own voters has reported in a rejection. A removed voter loses its links before
+     * it hears of that commit.
+     */
     private @Nullable VoterSet reportedCommit;
 
     public Supersession(LinkedPeer peer, int timeoutTicks) {
@@ -29,7 +32,9 @@ public final class Supersession {
     /** Returns whether the report has superseded this peer, which must then leave its role. */
     public boolean onReport(PeerId from, MembershipReport theirs, boolean serves) {
         VoterSet voters = theirs.voters();
-        if (!voters.isForced()) {
+        if (!voters.isForced()
+                && voters.peers().contains(from)
+                && (reportedCommit == null || voters.isNewerThan(reportedCommit))) {
             reportedCommit = voters;
         }
         if (peer.linkTo(from) != 0 || !isMissed(voters)) {
@@ -96,11 +101,7 @@ public final class Supersession {
     /** Tells the operator whether this peer, which the member list omits, can be stopped. {@code fluxkeeper ensemble} reads this text. */
     public String removalNote() {
         PeerId self = peer.self();
-        JointConfig known = peer.voterTracker.members();
-        boolean votes = known == null || reportedCommit == null
-                ? mayStillVote()
-                : known.commit(reportedCommit).quorum().voters().contains(self);
-        return votes
+        return mayStillVote()
                 ? "peer " + self
                         + " is being removed, but a quorum may still need its vote: keep it running until `fluxkeeper ensemble` no longer lists it"
                 : "peer " + self + " is no longer a member: stop it, or add it again with `fluxkeeper ensemble " + self
@@ -108,9 +109,16 @@ public final class Supersession {
     }
 
     private boolean mayStillVote() {
-        return peer.voterTracker.isVoter(peer.self())
-                || peer.voterTracker.voterSetsInUse().stream()
-                        .anyMatch(set -> set.peers().contains(peer.self()));
+        PeerId self = peer.self();
+        JointConfig known = peer.voterTracker.members();
+        if (known == null) {
+            return peer.voterTracker.isVoter(self);
+        }
+        if (reportedCommit != null && !known.committed().isNewerThan(reportedCommit)) {
+            return known.commit(reportedCommit).quorum().voters().contains(self);
+        }
+        return peer.voterTracker.voterSetsInUse().stream()
+                .anyMatch(set -> set.peers().contains(self));
     }
 
     /** A message for the operator; empty unless this peer is superseded. */
