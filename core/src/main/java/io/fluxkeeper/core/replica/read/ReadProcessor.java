@@ -333,7 +333,7 @@ public final class ReadProcessor implements ReplicaProcessor {
         } else if (!mayWait(from.connection())) {
             tooBusy(from.handle());
         } else {
-            responseBudget.await(from.connection(), () -> answerAfterBudgetWait(from, request));
+            responseBudget.hold(from.connection(), () -> answerAfterBudgetWait(from, request));
         }
     }
 

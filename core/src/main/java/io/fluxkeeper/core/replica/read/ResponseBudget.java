@@ -48,6 +48,7 @@ public final class ResponseBudget implements ReplicaProcessor {
     private static final class ConnectionAccount {
         final long connection;
         final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+        int heldReads;
         long bytes;
         long progressTick;
         long reserved;
@@ -77,7 +78,7 @@ public final class ResponseBudget implements ReplicaProcessor {
      */
     private long smallHoldings;
 
-    private int waiting;
+    private int heldReads;
 
     private long reserved;
     private long overdraft;
@@ -91,9 +92,9 @@ public final class ResponseBudget implements ReplicaProcessor {
         this.max = context.config.bounds().answerBytesMax();
     }
 
-    /** The number of waiting requests. */
+    /** The number of reads that {@link #hold} keeps. */
     int size() {
-        return waiting;
+        return heldReads;
     }
 
     /** The response bytes that clients have not read yet. */
@@ -101,10 +102,10 @@ public final class ResponseBudget implements ReplicaProcessor {
         return bytes;
     }
 
-    /** The number of waiting requests on one connection. */
+    /** The number of reads that {@link #hold} keeps for one connection. */
     int sizeOf(long connection) {
         ConnectionAccount account = connections.get(connection);
-        return account == null ? 0 : account.waiting.size();
+        return account == null ? 0 : account.heldReads;
     }
 
     /**
@@ -139,17 +140,28 @@ public final class ResponseBudget implements ReplicaProcessor {
     }
 
     /**
-     * Makes a request wait for the budget.
+     * Makes a connection's queue wait for the budget. The queue counts and limits its requests itself.
      *
      * @param then runs when the budget has room; never runs if the connection closes first
      */
     public void await(long connection, Runnable then) {
         ConnectionAccount account = connections.computeIfAbsent(connection, ConnectionAccount::new);
         account.waiting.add(then);
-        waiting++;
         if (waitsForOthers(account)) {
             blocked.add(account);
         }
+    }
+
+    /** Like {@link #await}, for a read that is in no other queue, and therefore counts here. */
+    void hold(long connection, Runnable answer) {
+        ConnectionAccount account = connections.computeIfAbsent(connection, ConnectionAccount::new);
+        account.heldReads++;
+        heldReads++;
+        await(connection, () -> {
+            account.heldReads--;
+            heldReads--;
+            answer.run();
+        });
     }
 
     /**
@@ -251,7 +263,6 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     private void resume(ConnectionAccount account) {
         while (!account.waiting.isEmpty() && hasCapacityFor(account.connection)) {
-            waiting--;
             account.waiting.remove().run();
         }
         if (account.waiting.isEmpty()) {
@@ -270,7 +281,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         ConnectionAccount account = connections.remove(connection);
         if (account != null) {
             add(account, -account.bytes);
-            waiting -= account.waiting.size();
+            heldReads -= account.heldReads;
             reserved -= account.reserved;
             blocked.remove(account);
             resume();

@@ -153,6 +153,32 @@ class ResponseBudgetTest {
     }
 
     @Test
+    void historyReadThatWaitsForTheBudgetCountsOnce() {
+        ask(1, "first", GET_BIG);
+        ask(1, "history", new ClientRequest.GetHistory(SMALL, null, null, 0, null, ReadStamp.NONE));
+        assertThat(peer.reply("history")).isNull();
+        assertThat(peer.replica.view().waitingReads()).isEqualTo(1);
+
+        taken(1);
+
+        assertThat(peer.reply("history")).isNotNull();
+        assertThat(peer.replica.view().waitingReads()).isZero();
+    }
+
+    @Test
+    void zooKeeperReadThatWaitsForTheBudgetCountsOnlyInItsOwnQueue() {
+        connect(1);
+        inLine(1, "first", read(GET_BIG));
+        inLine(1, "second", read(GET_BIG));
+        assertThat(inLine()).endsWith("first");
+        assertThat(peer.replica.view().waitingReads()).isZero();
+
+        peer.drain(new ReplicaInput.ConnectionClosed(1));
+
+        assertThat(peer.replica.view().waitingReads()).isZero();
+    }
+
+    @Test
     void deferredReadIsRejectedIfThePeerStoppedServing() {
         ask(1, "first", GET_BIG);
         ask(1, "second", GET_BIG);
