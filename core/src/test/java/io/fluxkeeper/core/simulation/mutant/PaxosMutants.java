@@ -87,11 +87,12 @@ public final class PaxosMutants {
                     "SlotAcceptor.valueToPropose(found.getOrDefault(slot, List.of()), NO_OP)",
                     "NO_OP"),
             Mutant.of(
-                    "the value of the lowest ballot adopted",
-                    DISAGREEMENT,
-                    "consensus/paxos/SlotAcceptor",
-                    "vote.ballot().isAbove(highest.ballot())",
-                    "highest.ballot().isAbove(vote.ballot())"),
+                            "the value of the lowest ballot adopted, and votes below the synced ballot count",
+                            DISAGREEMENT,
+                            "consensus/paxos/SlotAcceptor",
+                            "vote.ballot().isAbove(highest.ballot())",
+                            "highest.ballot().isAbove(vote.ballot())")
+                    .and(PROPOSER, "vote.ballot() >= synced.number()", "true"),
             Mutant.of(
                             "a no-op over a decided slot, and its check and the pre-vote off",
                             DISAGREEMENT,
