@@ -26,6 +26,9 @@ final class ClientWatch {
     /** The last znode received while the initial state is being sent; otherwise null. */
     private @Nullable ZnodePath shown;
 
+    /** Takes effect with the next item, as in the shipped client, because a reset gives no position to resume from. */
+    private WatchItem.@Nullable Reset pendingReset;
+
     /** The last zxid that the client had seen when it subscribed. */
     private Zxid seen = Zxid.ZERO;
 
@@ -101,6 +104,8 @@ final class ClientWatch {
     void lost() {
         subscription = 0;
         live = false;
+        started &= pendingReset == null;
+        pendingReset = null;
     }
 
     void asks(long items) {
@@ -157,11 +162,16 @@ final class ClientWatch {
                 started = true;
                 continue;
             }
-            stream.item(item);
-            if (item instanceof WatchItem.Reset) {
+            if (item instanceof WatchItem.Reset reset) {
                 started = true;
-                continue; // keep the earlier position: resuming from it loses nothing
+                pendingReset = reset;
+                continue;
             }
+            if (pendingReset != null) {
+                stream.item(pendingReset);
+                pendingReset = null;
+            }
+            stream.item(item);
             shown = item instanceof WatchItem.Present present
                     ? present.path()
                     : item instanceof WatchItem.Exact ? null : shown;
@@ -176,13 +186,13 @@ final class ClientWatch {
 
     /** Called when a reply on this connection reflects the state at that zxid. */
     void shown(Zxid zxid) {
-        if (live) {
+        if (live && pendingReset == null) {
             stream.nothingDueUpTo(zxid, "a reply");
         }
     }
 
     boolean isComplete() {
-        return started && stream.isComplete();
+        return started && pendingReset == null && stream.isComplete();
     }
 
     @Override

@@ -222,6 +222,7 @@ class SimulationIT {
         "zab, 6004672",
         "zab, 8000176",
         "zab, 17000921",
+        "zab, 21000298",
         "multi-paxos, 1136",
         "multi-paxos, 1304",
         "multi-paxos, 1471",
@@ -233,7 +234,8 @@ class SimulationIT {
         "multi-paxos, 13000148",
         "multi-paxos, 13000320",
         "multi-paxos, 13000359",
-        "multi-paxos, 15500204"
+        "multi-paxos, 15500204",
+        "multi-paxos, 28000227"
     })
     void regressionSeedsPass(String consensus, long seed) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(seed, seed);
