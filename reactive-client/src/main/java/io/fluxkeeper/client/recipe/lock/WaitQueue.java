@@ -163,7 +163,8 @@ final class WaitQueue {
             return Mono.just(page);
         }
         return Flux.fromIterable(page.names())
-                .filterWhen(this::mayBeLockNode)
+                // Flux.filterWhen would go on after an error, and merge several errors into one of another type.
+                .concatMap(name -> Mono.just(name).filterWhen(this::mayBeLockNode))
                 .collectList()
                 .map(names -> new ServerReply.ChildNames(page.zxid(), names, page.more(), page.stat()));
     }

@@ -139,11 +139,13 @@ final class AssembledClaims extends ClaimSource {
                 .collectList()
                 .doOnNext(read -> failedHere.set(true))
                 .cache();
-        return unclaimed.filterWhen(element -> {
+        return unclaimed.concatMap(element -> {
             Avoidance avoidance = Avoidance.in(element);
             return avoidance.consumers().contains(name)
-                    ? consumers.map(registered -> !avoidance.excludes(name, registered, AssembledQueue.nowMillis()))
-                    : Mono.just(true);
+                    ? consumers
+                            .filter(registered -> !avoidance.excludes(name, registered, AssembledQueue.nowMillis()))
+                            .map(registered -> element)
+                    : Mono.just(element);
         });
     }
 
