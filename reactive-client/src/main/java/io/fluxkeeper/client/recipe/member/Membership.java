@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
@@ -8,6 +9,7 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.support.Arguments;
@@ -144,7 +146,15 @@ public final class Membership implements AutoCloseable {
                     session = opened.session();
                     return maintain(client.inSession(opened.session()), opened.session());
                 })
-                .subscribe(null, this::failed, () -> failed(new SessionExpiredException(session))));
+                .then(client.sessionStates().last())
+                .subscribe(this::clientTerminated, this::failed));
+    }
+
+    private void clientTerminated(SessionState last) {
+        failed(
+                last instanceof SessionState.Closed
+                        ? new ClientClosedException()
+                        : new SessionExpiredException(session));
     }
 
     private void failed(Throwable why) {
