@@ -131,15 +131,19 @@ public final class RecipeChaos {
         return options.authenticate("digest", "team:secret");
     }
 
-    /** Odd seeds use Zab, and even ones Multi-Paxos. */
     public static void run(int semanticsVersion, int seeds) {
         Long replayed = Long.getLong(Simulation.SEED_PROPERTY);
         (replayed == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(replayed))
-                .forEach(seed -> Simulation.peers(3)
-                        .consensus(seed % 2 == 1 ? Algorithm.ZAB : Algorithm.MULTI_PAXOS)
-                        .semanticsVersion(semanticsVersion)
-                        .seed(seed)
-                        .run(ensemble -> new RecipeChaos(ensemble).play(semanticsVersion)));
+                .forEach(seed -> runSeed(semanticsVersion, seed));
+    }
+
+    /** Odd seeds use Zab, and even ones Multi-Paxos. */
+    static void runSeed(int semanticsVersion, long seed) {
+        Simulation.peers(3)
+                .consensus(seed % 2 == 1 ? Algorithm.ZAB : Algorithm.MULTI_PAXOS)
+                .semanticsVersion(semanticsVersion)
+                .seed(seed)
+                .run(ensemble -> new RecipeChaos(ensemble).play(semanticsVersion));
     }
 
     private static Tasks<Integer, Integer> run(String path) {
