@@ -40,7 +40,7 @@ class QueuesAndBarriersTest {
         queue.put(client, "b").block(SOON);
         queue.put(client, "urgent", 1, Duration.ZERO).block(SOON);
         long before = System.currentTimeMillis();
-        queue.put(client, "late", 0, Duration.ofMillis(1_500)).block(SOON);
+        queue.put(client, "late", 999, Duration.ofMillis(1_500)).block(SOON);
         assertThat(queue.size(client).block(SOON)).isEqualTo(5);
 
         assertThat(queue.consume(client, 1, Mono::just).take(4).collectList().block(SOON))
