@@ -306,6 +306,7 @@ final class Simulation {
                         oneTick();
                     }
                 }
+                oneTick(); // a peer judges its last fsync in the next tick
                 runUntilDone("after gray failures", List.of());
             }
             if (relocations.isAtWork()) {

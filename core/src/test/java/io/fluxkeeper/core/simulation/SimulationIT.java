@@ -229,6 +229,7 @@ class SimulationIT {
         "multi-paxos, 5400",
         "multi-paxos, 6002446",
         "multi-paxos, 6005641",
+        "multi-paxos, 7000083",
         "multi-paxos, 7500430",
         "multi-paxos, 7501000",
         "multi-paxos, 13000148",
