@@ -3,11 +3,13 @@ package io.fluxkeeper.client.recipe.partition;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
 import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.BitSet;
 import java.util.List;
@@ -60,7 +62,7 @@ final class PartitionWorkerRunner {
     private @Nullable LeaseTimer currentLeaseTimer;
     private Disposable laterGain = Disposables.disposed();
     private Disposable clock = Disposables.disposed();
-    private SessionEvent.@Nullable Lost lost;
+    private @Nullable SessionId lastSession;
 
     /** Whether the session lease is still valid by the local clock, so that the assignment can be trusted. */
     private boolean leaseValid;
@@ -87,10 +89,11 @@ final class PartitionWorkerRunner {
         Disposable closeStep = client.beforeClose(Mono.create(done -> executor.execute(() -> beforeClose(done))));
         left.asMono().subscribe(null, null, closeStep::dispose);
         following.add(client.sessionEvents()
+                .doOnNext(event -> executor.execute(() -> onSessionEvent(event)))
+                .then(client.sessionStates().last())
                 .subscribe(
-                        event -> executor.execute(() -> onSessionEvent(event)),
-                        failure -> executor.execute(() -> finish(failure)),
-                        () -> executor.execute(this::onClientTerminated)));
+                        last -> executor.execute(() -> onClientTerminated(last)),
+                        failure -> executor.execute(() -> finish(failure))));
         following.add(Flux.from(worker.drain())
                 .take(1)
                 .subscribe(
@@ -119,9 +122,8 @@ final class PartitionWorkerRunner {
         if (finished) {
             return;
         }
-        if (event instanceof SessionEvent.Lost end) {
-            lost = end;
-        } else {
+        lastSession = event.session();
+        if (event instanceof SessionEvent.Opened) {
             enter(client.inSession(event.session()), event);
         }
         reconcile();
@@ -286,9 +288,8 @@ final class PartitionWorkerRunner {
         }
     }
 
-    private void onClientTerminated() {
-        boolean expired = lost != null && lost.reason() == SessionEvent.Reason.EXPIRED;
-        finish(expired && lost != null ? new SessionExpiredException(lost.session()) : null);
+    private void onClientTerminated(SessionState last) {
+        finish(last instanceof SessionState.Expired ? new SessionExpiredException(lastSession) : null);
     }
 
     private void finish(@Nullable Throwable failure) {

@@ -3,6 +3,7 @@ package io.fluxkeeper.testing.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.barrier.Barrier;
 import io.fluxkeeper.client.recipe.leader.Election;
@@ -167,6 +168,32 @@ class RecipeExpiryTest {
             ensemble.runUntil(process::isDone);
 
             assertThat(failures).singleElement().isInstanceOf(SessionExpiredException.class);
+        });
+    }
+
+    @Test
+    void partitionWorkerCompletesIfItsClientIsClosedBetweenTwoSessions() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            List<Integer> held = new ArrayList<>();
+            List<Throwable> failures = new ArrayList<>();
+            SimulatedProcess process = ensemble.start(
+                    "a",
+                    client -> Mono.when(
+                            Partitions.of("/parts", 1)
+                                    .work(client, Worker.named("a"), holding -> Mono.just(holding.partition()))
+                                    .doOnNext(held::add)
+                                    .doOnError(failures::add)
+                                    .onErrorComplete(),
+                            client.sessionEvents()
+                                    .ofType(SessionEvent.Lost.class)
+                                    .next()
+                                    .then(client.close())));
+            ensemble.runUntil(() -> !held.isEmpty());
+
+            process.pause(LONG_PAUSE);
+            ensemble.runUntil(process::isDone);
+
+            assertThat(failures).isEmpty();
         });
     }
 
