@@ -23,6 +23,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
@@ -178,6 +179,58 @@ class SessionRenewalIT {
         assertThat(next.request.path()).isEqualTo(ZnodePath.of("/c"));
         next.reply(dataSet(21));
         get(third);
+    }
+
+    /** Makes one bound and one unbound write, and reconnects to a service whose session ends with the given cxid. */
+    private void restoreTo(long lastCxid, FluxkeeperClient client) {
+        for (FluxkeeperClient view : List.of(client.inSession(FIRST), client)) {
+            CompletableFuture<?> write = call(view.raw().set("/a", null));
+            server.expect(SetData.class).reply(dataSet(5));
+            get(write);
+        }
+        server.drop();
+        scene.timer.fire(ClientFixture.RETRY_MIN);
+        server.expect(OpenSession.class).reply(ClientFixture.opened(ClientFixture.zxid(9), lastCxid, 10));
+    }
+
+    @Test
+    void sessionIsReplacedIfTheServiceHasLostABoundWrite() {
+        FluxkeeperClient client = connect();
+        CompletableFuture<List<SessionEvent>> events =
+                call(client.sessionEvents().take(3).collectList());
+
+        restoreTo(0, client);
+
+        TestServer.Received<OpenSession> open = server.expect(OpenSession.class);
+        assertThat(open.request.session()).isNull();
+        open.reply(session(SECOND));
+        assertThat(get(events))
+                .containsExactly(
+                        new SessionEvent.Opened(FIRST, null),
+                        new SessionEvent.Lost(FIRST, SessionEvent.Reason.EXPIRED),
+                        new SessionEvent.Opened(SECOND, FIRST));
+        ClientFixture.send(client.raw().set("/b", null));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(SECOND, 1, 0));
+    }
+
+    @Test
+    void ordinaryClientExpiresIfTheServiceHasLostABoundWrite() {
+        FluxkeeperClient client = scene.connect();
+
+        restoreTo(0, client);
+
+        assertThat(get(call(client.sessionStates().last()))).isInstanceOf(SessionState.Expired.class);
+    }
+
+    @Test
+    void sessionContinuesIfTheServiceHasLostOnlyUnboundWrites() {
+        FluxkeeperClient client = connect();
+
+        restoreTo(1, client);
+
+        get(call(client.sessionStates().ofType(SessionState.ReAttached.class).next()));
+        ClientFixture.send(client.raw().set("/b", null));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(FIRST, 2, 1));
     }
 
     @Test

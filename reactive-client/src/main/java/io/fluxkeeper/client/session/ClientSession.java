@@ -524,6 +524,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     @Override
     public void onAttached(Link attached, ServerReply.@Nullable SessionOpened opened, long sentNanos) {
+        if (opened != null && !writes.serviceHasBoundWrites(opened.lastCxid())) {
+            abandonRolledBackSession(attached);
+            return;
+        }
         link = attached;
         if (readOnly) {
             atLeast = null; // any stale state will do, also an older one than the last peer had
@@ -567,6 +571,23 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             done.cancelTimeout();
             watchdog.update(loop.watchForBlocking());
             done.succeed(this);
+        }
+    }
+
+    /**
+     * Treats the session as expired, because the service has lost writes with which it took or gave up locks, claims or
+     * memberships. If the session continued, a lock that it has released would stay held for ever. The session is left
+     * to time out rather than closed, so that the cancelled work has time to stop.
+     */
+    private void abandonRolledBackSession(Link attached) {
+        LOG.warn(
+                "{} is treated as expired: the service has lost writes that were bound to it,"
+                        + " probably because a data directory was rolled back",
+                name());
+        attached.close();
+        expired();
+        if (!terminated) {
+            attacher.start();
         }
     }
 

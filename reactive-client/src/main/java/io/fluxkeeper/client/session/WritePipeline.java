@@ -70,6 +70,9 @@ final class WritePipeline {
     private int windowMax = 1;
     private long lastCxid;
 
+    /** The highest cxid of an applied write that was bound to the session; 0 for none. */
+    private long lastBoundCxid;
+
     /**
      * The cxid to resend from; {@link #NONE} if no resend is pending. The resend waits for {@link #retry} if that is set,
      * and otherwise for earlier watches to be sent.
@@ -158,6 +161,7 @@ final class WritePipeline {
         List<Write<?>> sent = List.copyOf(numbered);
         numbered.clear();
         lastCxid = 0;
+        lastBoundCxid = 0;
         sent.forEach(write -> write.end(notApplied));
         waiting.forEach(operation -> {
             Write<?> write = (Write<?>) operation;
@@ -174,6 +178,11 @@ final class WritePipeline {
      */
     boolean serviceHasAckedWrites(long lastExecuted) {
         return lastExecuted >= acked();
+    }
+
+    /** Like {@link #serviceHasAckedWrites}, but only for the writes that were bound to the session. */
+    boolean serviceHasBoundWrites(long lastExecuted) {
+        return lastExecuted >= lastBoundCxid;
     }
 
     /**
@@ -595,6 +604,9 @@ final class WritePipeline {
         /** @param applied the transaction; null if the write was rejected */
         private void complete(@Nullable Zxid applied) {
             answered = true;
+            if (boundSession != null && applied != null) {
+                lastBoundCxid = Math.max(lastBoundCxid, cxid);
+            }
             if (starts != null) {
                 starts.written(applied);
             }

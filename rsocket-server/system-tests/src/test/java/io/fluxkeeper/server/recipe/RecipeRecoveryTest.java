@@ -9,6 +9,8 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.value.BlobRef;
@@ -85,6 +87,15 @@ class RecipeRecoveryTest {
                 .lasting()
                 .connect()
                 .retry(10)
+                .block(SOON);
+    }
+
+    private static FluxkeeperClient clientThatOutlivesRestarts() {
+        return FluxkeeperClient.builder()
+                .addresses(ensemble.addresses().get(0).toString())
+                .sessionTimeout(PATIENCE.dividedBy(8))
+                .lasting()
+                .connect()
                 .block(SOON);
     }
 
@@ -165,24 +176,46 @@ class RecipeRecoveryTest {
         }
     }
 
-    /** The restored copy has the sessions and znodes of an earlier point in time. */
     @Test
     void recipesRecoverAfterARestore() throws IOException {
+        undoByARestore(() -> {
+            for (int i = 0; i < 50; i++) {
+                user.raw().create(root + "/later-", null).onErrorComplete().block(SOON);
+                user.raw().set(root, new byte[] {(byte) i}).block(SOON);
+            }
+        });
+        expectAllToWork();
+    }
+
+    @Test
+    void lockReleasedAfterTheCopyIsFreeAfterARestore() throws IOException {
+        DistributedLock lock = DistributedLock.of(root + "/released");
+        FluxkeeperClient holder = clientThatOutlivesRestarts();
+        try {
+            Lease lease = lock.acquire(holder).block(SOON);
+
+            undoByARestore(() -> lease.release().block(SOON));
+
+            assertThat(lock.using(one, fence -> Mono.just("held")).retry().blockFirst(PATIENCE))
+                    .isEqualTo("held");
+        } finally {
+            holder.close().block(SOON);
+        }
+    }
+
+    /** Runs the action, and then puts back a copy of the data directory that has the sessions and znodes of before. */
+    private static void undoByARestore(Runnable action) throws IOException {
         Path directory = ensemble.dataDirectory(PEER);
         Path copy = Files.createTempDirectory("fluxkeeper-copy");
         ensemble.stop(PEER).block(SOON);
         copy(directory, copy);
         startAgain();
-        for (int i = 0; i < 50; i++) {
-            user.raw().create(root + "/later-", null).onErrorComplete().block(SOON);
-            user.raw().set(root, new byte[] {(byte) i}).block(SOON);
-        }
+        action.run();
         ensemble.kill(PEER).block(SOON);
         delete(directory);
         copy(copy, directory);
         delete(copy);
         startAgain();
-        expectAllToWork();
     }
 
     private static void copy(Path from, Path to) throws IOException {
