@@ -228,6 +228,7 @@ class SimulationIT {
         "multi-paxos, 1471",
         "multi-paxos, 5400",
         "multi-paxos, 3000658",
+        "multi-paxos, 3000989",
         "multi-paxos, 6002446",
         "multi-paxos, 6005641",
         "multi-paxos, 7000083",

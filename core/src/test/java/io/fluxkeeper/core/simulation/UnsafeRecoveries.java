@@ -107,7 +107,7 @@ final class UnsafeRecoveries {
         }
         accepting.clear();
         runUntilMet();
-        if (!haveMet() && haveAllLostTheirVotes()) {
+        if (!haveMet() && haveYieldedToEachOther()) {
             acceptLossAgain();
             runUntilMet();
         }
@@ -124,15 +124,23 @@ final class UnsafeRecoveries {
     }
 
     /**
-     * If messages cross, the original generation and a forced one can yield to each other. Every peer has then followed
-     * an overruled configuration, and must ask for the operator. No other loss of all votes is tolerated.
+     * If messages cross, the original generation and a forced one can yield to each other. The peers that have followed
+     * the overruled configuration lose their votes. If that leaves no quorum, all peers must ask for the operator. No
+     * other loss of a vote is tolerated.
      */
-    private boolean haveAllLostTheirVotes() {
-        return adoptedForcedConfig.containsAll(simulation.ids())
-                && simulation.peers().stream()
+    private boolean haveYieldedToEachOther() {
+        return simulation.peers().stream()
                         .allMatch(peer -> peer.isUp()
-                                && peer.view().status().membership() == Membership.LEARNER
-                                && String.valueOf(peer.view().status().note()).contains("once with --accept-loss"));
+                                && String.valueOf(peer.view().status().note()).contains("once with --accept-loss"))
+                && haveAtLeastHalfYielded();
+    }
+
+    private boolean haveAtLeastHalfYielded() {
+        List<PeerId> learners = simulation.peers().stream()
+                .filter(peer -> peer.view().status().membership() == Membership.LEARNER)
+                .map(peer -> peer.id)
+                .toList();
+        return 2 * learners.size() >= simulation.ids().size() && adoptedForcedConfig.containsAll(learners);
     }
 
     /** Follows the peers' advice: a flag that was already used needs one start without it. */
