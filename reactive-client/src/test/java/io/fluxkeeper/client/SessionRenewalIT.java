@@ -14,6 +14,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest.CloseSession;
+import io.fluxkeeper.core.protocol.ClientRequest.Delete;
 import io.fluxkeeper.core.protocol.ClientRequest.GetData;
 import io.fluxkeeper.core.protocol.ClientRequest.Heartbeat;
 import io.fluxkeeper.core.protocol.ClientRequest.OpenSession;
@@ -188,6 +189,10 @@ class SessionRenewalIT {
             server.expect(SetData.class).reply(dataSet(5));
             get(write);
         }
+        reconnectAt(lastCxid);
+    }
+
+    private void reconnectAt(long lastCxid) {
         server.drop();
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(ClientFixture.opened(ClientFixture.zxid(9), lastCxid, 10));
@@ -220,6 +225,19 @@ class SessionRenewalIT {
         restoreTo(0, client);
 
         assertThat(get(call(client.sessionStates().last()))).isInstanceOf(SessionState.Expired.class);
+    }
+
+    /** A recipe concludes from the rejection that its znode is gone, but the rollback may have brought it back. */
+    @Test
+    void sessionIsReplacedIfTheServiceHasLostABoundDeleteThatFoundNoZnode() {
+        FluxkeeperClient client = connect();
+        CompletableFuture<?> release = call(client.inSession(FIRST).raw().delete("/lock"));
+        server.expect(Delete.class).refuse(refused(ErrorCode.NO_NODE, 5));
+        assertThatThrownBy(() -> get(release)).isInstanceOf(NoNodeException.class);
+
+        reconnectAt(0);
+
+        assertThat(server.expect(OpenSession.class).request.session()).isNull();
     }
 
     @Test

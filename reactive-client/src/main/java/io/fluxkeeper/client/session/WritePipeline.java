@@ -70,7 +70,7 @@ final class WritePipeline {
     private int windowMax = 1;
     private long lastCxid;
 
-    /** The highest cxid of an applied write that was bound to the session; 0 for none. */
+    /** The highest cxid of a write that was bound to the session, and was applied or found no znode; 0 for none. */
     private long lastBoundCxid;
 
     /**
@@ -485,6 +485,7 @@ final class WritePipeline {
                 return; // duplicate response to a resend
             }
             host.seen(reply.zxid());
+            recordIfBound();
             complete(reply.zxid());
             succeed(reply);
         }
@@ -498,6 +499,9 @@ final class WritePipeline {
                 return; // already completed, or a stale response to an earlier attempt
             }
             if (consumesCxid) {
+                if (code == ErrorCode.NO_NODE) {
+                    recordIfBound(); // a recipe takes this as proof that its znode is gone
+                }
                 complete(null);
                 fail(abandonReason == null ? ErrorResponses.exceptionOf(refused, cxid) : abandonReason);
                 return;
@@ -601,12 +605,15 @@ final class WritePipeline {
             }
         }
 
+        private void recordIfBound() {
+            if (boundSession != null) {
+                lastBoundCxid = Math.max(lastBoundCxid, cxid);
+            }
+        }
+
         /** @param applied the transaction; null if the write was rejected */
         private void complete(@Nullable Zxid applied) {
             answered = true;
-            if (boundSession != null && applied != null) {
-                lastBoundCxid = Math.max(lastBoundCxid, cxid);
-            }
             if (starts != null) {
                 starts.written(applied);
             }
