@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 /** Tests a client that opens a new session after expiry: what continues, what fails, and which events it emits. */
@@ -238,6 +239,53 @@ class SessionRenewalIT {
         reconnectAt(0);
 
         assertThat(server.expect(OpenSession.class).request.session()).isNull();
+    }
+
+    /** A large write has a stream of its own, whose rejection is delivered only after the expiry has been handled. */
+    @Test
+    void lateResponseToABoundWriteDoesNotAffectTheNextSession() {
+        FluxkeeperClient client = connect();
+        read(client);
+        ClientFixture.send(client.inSession(FIRST).raw().set("/a", new byte[70_000]));
+        TestServer.Received<SetData> bound = server.expect(SetData.class);
+        ClientFixture.send(client.raw().set("/b", null));
+        TestServer.Received<SetData> next = server.expect(SetData.class);
+
+        deliverAtOnce(
+                client,
+                () -> bound.refuse(refused(ErrorCode.NO_NODE, 5)),
+                () -> next.refuse(refused(ErrorCode.SESSION_EXPIRED, 7)));
+        scene.timer.fire(ClientFixture.RETRY_MIN);
+        server.expect(OpenSession.class).reply(session(SECOND));
+        read(client);
+
+        server.drop();
+        scene.timer.fire(ClientFixture.RETRY_MIN);
+        server.expect(OpenSession.class).reply(session(SECOND));
+        ClientFixture.send(client.raw().set("/c", null));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(SECOND, 1, 0));
+    }
+
+    /** Holds the client's event loop while the server responds, so that the responses arrive in one read. */
+    private void deliverAtOnce(FluxkeeperClient client, Runnable... responses) {
+        CompletableFuture<Void> held = new CompletableFuture<>();
+        CompletableFuture<?> resumed = new CompletableFuture<>();
+        client.raw().get("/a").subscribe(data -> {
+            held.complete(null);
+            while (!resumed.isDone()) {
+                Thread.onSpinWait();
+            }
+        });
+        server.expect(GetData.class).reply(ClientFixture.data(2));
+        try {
+            get(held);
+            for (Runnable response : responses) {
+                response.run();
+                get(call(Mono.delay(Duration.ofMillis(100)))); // the server sends on another thread
+            }
+        } finally {
+            resumed.complete(null);
+        }
     }
 
     @Test

@@ -524,7 +524,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     @Override
     public void onAttached(Link attached, ServerReply.@Nullable SessionOpened opened, long sentNanos) {
-        if (opened != null && !writes.serviceHasBoundWrites(opened.lastCxid())) {
+        if (opened != null && session != null && !writes.serviceHasBoundWrites(opened.lastCxid())) {
             abandonRolledBackSession(attached);
             return;
         }

@@ -605,8 +605,9 @@ final class WritePipeline {
             }
         }
 
+        /** Ignores a response that arrives after its session has ended, since cxids start over in the next one. */
         private void recordIfBound() {
-            if (boundSession != null) {
+            if (boundSession != null && boundSession.equals(host.session())) {
                 lastBoundCxid = Math.max(lastBoundCxid, cxid);
             }
         }
