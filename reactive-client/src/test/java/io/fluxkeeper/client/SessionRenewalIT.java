@@ -273,7 +273,7 @@ class SessionRenewalIT {
         client.raw().get("/a").subscribe(data -> {
             held.complete(null);
             while (!resumed.isDone()) {
-                Thread.onSpinWait();
+                // BlockHound would end any other kind of wait, even Thread.onSpinWait().
             }
         });
         server.expect(GetData.class).reply(ClientFixture.data(2));
