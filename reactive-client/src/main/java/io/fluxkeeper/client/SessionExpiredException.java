@@ -6,9 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The session has ended and its ephemeral znodes are gone. The call was not applied. Connect a new client or, if the
  * client is {@linkplain FluxkeeperClientBuilder#lasting lasting}, retry the call.
- *
- * <p>A client also ends its session if a rollback of the service has lost writes that were bound to it. The ephemeral
- * znodes then remain until the session's timeout has passed.
  */
 public final class SessionExpiredException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;

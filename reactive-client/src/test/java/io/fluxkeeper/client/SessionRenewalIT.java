@@ -199,6 +199,17 @@ class SessionRenewalIT {
         server.expect(OpenSession.class).reply(ClientFixture.opened(ClientFixture.zxid(9), lastCxid, 10));
     }
 
+    /** The expiry is reported only when the service confirms it, because until then the ephemeral znodes exist. */
+    private void expectToStayAwayUntilTheExpiry(FluxkeeperClient client) {
+        get(call(client.sessionStates()
+                .filter(new SessionState.Suspended(Duration.ZERO)::equals)
+                .next()));
+        scene.timer.fire(ClientFixture.SESSION_TIMEOUT.plusSeconds(3));
+        TestServer.Received<OpenSession> attach = server.expect(OpenSession.class);
+        assertThat(attach.request.session()).isEqualTo(FIRST);
+        attach.refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
+    }
+
     @Test
     void sessionIsReplacedIfTheServiceHasLostABoundWrite() {
         FluxkeeperClient client = connect();
@@ -206,7 +217,9 @@ class SessionRenewalIT {
                 call(client.sessionEvents().take(3).collectList());
 
         restoreTo(0, client);
+        expectToStayAwayUntilTheExpiry(client);
 
+        scene.timer.fire(ClientFixture.RETRY_MIN.multipliedBy(2));
         TestServer.Received<OpenSession> open = server.expect(OpenSession.class);
         assertThat(open.request.session()).isNull();
         open.reply(session(SECOND));
@@ -224,6 +237,7 @@ class SessionRenewalIT {
         FluxkeeperClient client = scene.connect();
 
         restoreTo(0, client);
+        expectToStayAwayUntilTheExpiry(client);
 
         assertThat(get(call(client.sessionStates().last()))).isInstanceOf(SessionState.Expired.class);
     }
@@ -238,7 +252,7 @@ class SessionRenewalIT {
 
         reconnectAt(0);
 
-        assertThat(server.expect(OpenSession.class).request.session()).isNull();
+        expectToStayAwayUntilTheExpiry(client);
     }
 
     /** A large write has a stream of its own, whose rejection is delivered only after the expiry has been handled. */

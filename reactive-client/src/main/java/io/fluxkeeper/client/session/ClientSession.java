@@ -68,6 +68,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
      */
     public static final WriteStamp ANY_STAMP = new WriteStamp(new SessionId(1), 1, 0);
 
+    /** How long after its timeout a silent session is expected to have expired. */
+    private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(3);
+
     private final ClientOptions options;
     private final ClientLoop loop;
     private final Random random;
@@ -525,7 +528,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public void onAttached(Link attached, ServerReply.@Nullable SessionOpened opened, long sentNanos) {
         if (opened != null && session != null && !writes.serviceHasBoundWrites(opened.lastCxid())) {
-            abandonRolledBackSession(attached);
+            abandonRolledBackSession(attached, Duration.ofMillis(opened.timeoutMillis()));
             return;
         }
         link = attached;
@@ -575,20 +578,18 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     }
 
     /**
-     * Treats the session as expired, because the service has lost writes with which it took or gave up locks, claims or
-     * memberships. If the session continued, a lock that it has released would stay held for ever. The session is left
-     * to time out rather than closed, so that the cancelled work has time to stop.
+     * Stays away until the service has expired the session, because the service has lost writes with which the session
+     * took or gave up locks, claims or memberships. If it continued, a lock that it has released would stay held for
+     * ever. The lease ends at once. Closing the session would be faster, but would leave the work no time to stop.
      */
-    private void abandonRolledBackSession(Link attached) {
-        LOG.warn(
-                "{} is treated as expired: the service has lost writes that were bound to it,"
-                        + " probably because a data directory was rolled back",
-                name());
+    private void abandonRolledBackSession(Link attached, Duration timeout) {
+        String why = "the service has lost writes that were bound to " + name()
+                + ", probably because a data directory was rolled back; waiting for the session to expire";
+        LOG.warn("{}", why);
         attached.close();
-        expired();
-        if (!terminated) {
-            attacher.start();
-        }
+        heartbeats.expired();
+        states.suspend();
+        attacher.startAfter(timeout.plus(EXPIRY_MARGIN), new NotReachableException(why, null));
     }
 
     @Override

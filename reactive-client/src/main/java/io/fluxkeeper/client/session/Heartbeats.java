@@ -62,7 +62,7 @@ final class Heartbeats {
         ended = true;
     }
 
-    /** Stops heartbeats after session expiry, until the next session is attached. */
+    /** Stops heartbeats and ends the lease, until a session is attached again. */
     void expired() {
         detached();
         lease = null;

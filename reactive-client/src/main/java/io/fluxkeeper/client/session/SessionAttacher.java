@@ -141,6 +141,12 @@ final class SessionAttacher {
         attempt.search.begin();
     }
 
+    /** Contacts no peer during the pause. Calls that time out meanwhile report the given cause. */
+    void startAfter(Duration pause, Throwable why) {
+        lastFailure = why;
+        wait = loop.after(pause, this::start);
+    }
+
     /** Tries the next peer after one has failed. */
     void next(@Nullable Throwable why) {
         next(why, 1);

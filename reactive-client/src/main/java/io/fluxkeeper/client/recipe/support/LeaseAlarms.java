@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.core.SessionId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,8 +42,19 @@ final class LeaseAlarms {
                     .repeat(() -> !lease.left().isZero() && keepIfUsed(key, sinks))
                     .then();
             Runnable expire = () -> take(key, sinks).forEach(MonoSink::success);
-            Mono.firstWithSignal(lease.sessionOver(), runsOut).subscribe(null, noScheduler -> expire.run(), expire);
+            Mono.firstWithSignal(lease.sessionOver(), endsEarly(lease), runsOut)
+                    .subscribe(null, noScheduler -> expire.run(), expire);
         }
+    }
+
+    /** Completes if the client gives up the lease before its time, as it does after a rollback of the service. */
+    private static Mono<Void> endsEarly(LeaseTimer lease) {
+        return lease.client()
+                .sessionStates()
+                .filter(state ->
+                        state instanceof SessionState.Suspended && lease.left().isZero())
+                .next()
+                .then();
     }
 
     private synchronized void remove(Set<MonoSink<Void>> sinks, MonoSink<Void> sink) {

@@ -8,10 +8,12 @@ import static org.awaitility.Awaitility.await;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** Tests that every recipe keeps working while it is subscribed to, whatever happens to the service. */
 @Timeout(120)
@@ -90,10 +93,10 @@ class RecipeRecoveryTest {
                 .block(SOON);
     }
 
-    private static FluxkeeperClient clientThatOutlivesRestarts() {
+    private static FluxkeeperClient clientThatOutlivesRestarts(Duration sessionTimeout) {
         return FluxkeeperClient.builder()
                 .addresses(ensemble.addresses().get(0).toString())
-                .sessionTimeout(PATIENCE.dividedBy(8))
+                .sessionTimeout(sessionTimeout)
                 .lasting()
                 .connect()
                 .block(SOON);
@@ -190,7 +193,7 @@ class RecipeRecoveryTest {
     @Test
     void lockReleasedAfterTheCopyIsFreeAfterARestore() throws IOException {
         DistributedLock lock = DistributedLock.of(root + "/released");
-        FluxkeeperClient holder = clientThatOutlivesRestarts();
+        FluxkeeperClient holder = clientThatOutlivesRestarts(PATIENCE.dividedBy(8));
         try {
             Lease lease = lock.acquire(holder).block(SOON);
 
@@ -200,6 +203,43 @@ class RecipeRecoveryTest {
                     .isEqualTo("held");
         } finally {
             holder.close().block(SOON);
+        }
+    }
+
+    @Test
+    void lockTakenAfterTheCopyIsLostAsSoonAsItsHolderReconnects() throws IOException {
+        FluxkeeperClient holder = clientThatOutlivesRestarts(Duration.ofMinutes(1));
+        try {
+            Sinks.Empty<Void> over = Sinks.empty();
+
+            undoByARestore(() -> DistributedLock.of(root + "/taken")
+                    .acquire(holder)
+                    .block(SOON)
+                    .over()
+                    .subscribe(null, over::tryEmitError, over::tryEmitEmpty));
+
+            over.asMono().block(Duration.ofSeconds(30)); // the lease alone would last until about 54 s
+        } finally {
+            holder.close().block(SOON);
+        }
+    }
+
+    @Test
+    void nextSessionAfterARestoreFindsNoZnodeOfTheLastOne() throws IOException {
+        FluxkeeperClient member = clientThatOutlivesRestarts(PATIENCE.dividedBy(8));
+        try {
+            SessionId first = member.sessionEvents().blockFirst(SOON).session();
+            member.raw().create(root + "/member", null, CreateMode.EPHEMERAL).block(SOON);
+
+            undoByARestore(() -> member.inSession(first).raw().set(root, null).block(SOON));
+
+            member.sessionEvents()
+                    .ofType(SessionEvent.Opened.class)
+                    .filter(opened -> !opened.session().equals(first))
+                    .blockFirst(PATIENCE);
+            assertThat(member.at(root + "/member").stat().blockOptional(SOON)).isEmpty();
+        } finally {
+            member.close().block(SOON);
         }
     }
 
