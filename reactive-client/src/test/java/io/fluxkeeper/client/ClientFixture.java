@@ -1,5 +1,7 @@
 package io.fluxkeeper.client;
 
+import static org.awaitility.Awaitility.await;
+
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -60,6 +62,21 @@ final class ClientFixture implements AutoCloseable {
         CompletableFuture<FluxkeeperClient> connecting = builder.connect().toFuture();
         server.expect(ClientRequest.OpenSession.class).reply(opened(zxid(1), 0, windowMax));
         return get(connecting);
+    }
+
+    /**
+     * Drops the only server's connections, and advances the time until the client has connected again. One step is not
+     * always enough, because a watch that notices the loss first sets a timer with the same delay.
+     */
+    void dropAndReconnect() {
+        int before = server.connectionCount();
+        server.drop();
+        await("a new connection").until(() -> {
+            if (timer.delays().contains(RETRY_MIN)) {
+                timer.advance(RETRY_MIN);
+            }
+            return server.connectionCount() > before;
+        });
     }
 
     static ServerReply.SessionOpened opened(Zxid zxid, long lastCxid, int windowMax) {

@@ -59,8 +59,7 @@ class SessionRenewalIT {
 
     /** Drops the connection, and reports on reconnect that the session has expired. */
     private TestServer.Received<OpenSession> expire(SessionId session) {
-        server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         TestServer.Received<OpenSession> attach = server.expect(OpenSession.class);
         assertThat(attach.request.session()).isEqualTo(session);
         attach.refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
@@ -194,8 +193,7 @@ class SessionRenewalIT {
     }
 
     private void reconnectAt(long lastCxid) {
-        server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         server.expect(OpenSession.class).reply(ClientFixture.opened(ClientFixture.zxid(9), lastCxid, 10));
     }
 
@@ -273,8 +271,7 @@ class SessionRenewalIT {
         server.expect(OpenSession.class).reply(session(SECOND));
         read(client);
 
-        server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         server.expect(OpenSession.class).reply(session(SECOND));
         ClientFixture.send(client.raw().set("/c", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(SECOND, 1, 0));
@@ -436,8 +433,7 @@ class SessionRenewalIT {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<List<SessionEvent>> events =
                 client.sessionEvents().collectList().toFuture();
-        server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         server.expect(OpenSession.class).reply(opened(zxid(7), 0, 10));
         client.raw().get("/a").subscribe(data -> {}, failed -> {});
         server.expect(GetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));

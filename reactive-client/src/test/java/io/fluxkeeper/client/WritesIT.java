@@ -125,8 +125,7 @@ class WritesIT {
         get(second);
         assertThat(sent.connection).isEqualTo(1);
 
-        server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         TestServer.Received<OpenSession> again = server.expect(OpenSession.class);
         assertThat(again.request.session()).isEqualTo(ClientFixture.SESSION);
         assertThat(again.request.password()).isEqualTo(ClientFixture.PASSWORD);
@@ -154,8 +153,7 @@ class WritesIT {
             server.expect(SetData.class).reply(dataSet(i + 1));
             get(answered);
         }
-        server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         server.expect(OpenSession.class).reply(opened(zxid(50), 1, 10));
 
         send(client.raw().set("/2", null));
@@ -304,8 +302,7 @@ class WritesIT {
         Disposable cancelled = client.raw().set("/cancelled", null).subscribe();
         server.expect(SetData.class);
         cancelled.dispose();
-        server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         server.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         TestServer.Received<SetData> again = server.expect(SetData.class);
         assertThat(again.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
@@ -442,8 +439,7 @@ class WritesIT {
         scene.server.expect(ClientRequest.CloseSession.class);
 
         scene.timer.advance(Duration.ofSeconds(2));
-        scene.server.drop();
-        scene.timer.fire(ClientFixture.RETRY_MIN);
+        scene.dropAndReconnect();
         TestServer.Received<ClientRequest.OpenSession> attach = scene.server.expect(ClientRequest.OpenSession.class);
         scene.timer.advance(Duration.ofSeconds(2));
         attach.reply(ClientFixture.opened(zxid(2), 0, 10));
