@@ -29,7 +29,7 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
   </dependencies>
 
