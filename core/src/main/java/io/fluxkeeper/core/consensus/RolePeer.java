@@ -14,6 +14,7 @@ import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.value.BlobSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,6 +165,19 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             unlinked(other);
             current().linkDown(other);
         }
+    }
+
+    /**
+     * Merges another peer's configuration. A leadership ends when it hears of a commit that it did not make: a successor
+     * may have made it, and the answers that this leader has collected prove nothing about the new voters.
+     */
+    private void receivedMembershipState(PeerId from, MembershipState state) {
+        VoterSet before = peer.voterTracker.committed();
+        peer.onMembershipState(from, state);
+        if (leadership() != null && !Objects.equals(before, peer.voterTracker.committed())) {
+            peer.startElection("peer " + from + " reported voters that another leader has committed");
+        }
+        onMembershipState(from);
     }
 
     /** Handles a peer's report of its membership status. */
@@ -379,8 +393,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             }
             peer.leaderTimeout().heard(received.from(), received.message().lane(), peer.now());
             if (received.message() instanceof MembershipState membershipState) {
-                peer.onMembershipState(received.from(), membershipState);
-                onMembershipState(received.from());
+                receivedMembershipState(received.from(), membershipState);
             } else if (received.message() instanceof HealthReport report) {
                 health.received(received.from(), report);
             } else {

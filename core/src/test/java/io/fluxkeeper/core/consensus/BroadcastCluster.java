@@ -10,6 +10,7 @@ import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class BroadcastCluster {
     private static final int SETTLE_STEPS_MAX = 200_000;
+    private static final List<PeerMessage.Lane> LANES = List.of(PeerMessage.Lane.values());
 
     private final Maker maker;
     public final List<PeerId> ids;
@@ -53,6 +55,9 @@ public class BroadcastCluster {
 
     /** Selects the messages to drop; none by default. */
     public BiPredicate<PeerId, PeerMessage> swallowed = (to, message) -> false;
+
+    /** Selects the senders and receivers between which settling delays all messages; none by default. */
+    public BiPredicate<PeerId, PeerId> silent = (from, to) -> false;
 
     /** Does nothing by default. */
     public Observer observer = new Observer() {};
@@ -94,16 +99,30 @@ public class BroadcastCluster {
     public final class Link {
         public final Pair pair;
         public final long number;
-        private final TreeMap<String, List<PeerMessage>> queues = new TreeMap<>();
+        private final List<ArrayDeque<PeerMessage>> queues = new ArrayList<>();
+        private boolean closed;
 
         Link(Pair pair, long number) {
             this.pair = pair;
             this.number = number;
+            for (int i = 0; i < 2 * LANES.size(); i++) {
+                queues.add(new ArrayDeque<>());
+            }
+        }
+
+        private ArrayDeque<PeerMessage> queue(PeerId from, PeerMessage.Lane lane) {
+            return queues.get(2 * lane.ordinal() + (from.equals(pair.low) ? 0 : 1));
         }
 
         public void send(PeerId from, PeerMessage message) {
-            queues.computeIfAbsent(from + "/" + message.lane(), key -> new ArrayList<>())
-                    .add(message);
+            queue(from, message.lane()).add(message);
+        }
+
+        private boolean deliverUnlessSilent(PeerId from, PeerMessage.Lane lane) {
+            return !closed
+                    && !queue(from, lane).isEmpty()
+                    && !silent.test(from, pair.other(from))
+                    && deliverOne(from, lane);
         }
 
         /** Delivers the first message of a lane; returns false if there is none. */
@@ -121,8 +140,7 @@ public class BroadcastCluster {
 
         /** Drops and returns the first message of a lane; returns null if there is none. */
         public @Nullable PeerMessage loseOne(PeerId from, PeerMessage.Lane lane) {
-            List<PeerMessage> queue = queues.get(from + "/" + lane);
-            return queue == null || queue.isEmpty() ? null : queue.remove(0);
+            return queue(from, lane).poll();
         }
     }
 
@@ -263,6 +281,7 @@ public class BroadcastCluster {
     public void closeLink(Pair pair) {
         Link link = links.remove(pair);
         if (link != null) {
+            link.closed = true;
             host(pair.low).handle(new Input.LinkDown(pair.high, link.number));
             host(pair.high).handle(new Input.LinkDown(pair.low, link.number));
         }
@@ -314,17 +333,17 @@ public class BroadcastCluster {
             moved |= host.transferOne();
         }
         for (Link link : links()) {
-            for (PeerMessage.Lane lane : PeerMessage.Lane.values()) {
-                moved |= links.containsValue(link) && link.deliverOne(link.pair.low, lane);
-                moved |= links.containsValue(link) && link.deliverOne(link.pair.high, lane);
+            for (PeerMessage.Lane lane : LANES) {
+                moved |= link.deliverUnlessSilent(link.pair.low, lane);
+                moved |= link.deliverUnlessSilent(link.pair.high, lane);
             }
         }
         return moved;
     }
 
-    /** Ticks every peer, reconnects broken links and settles. */
+    /** Ticks every peer whose clock runs, reconnects broken links and settles. */
     public void tick() {
-        hosts().stream().filter(BroadcastHost::isUp).forEach(host -> host.handle(new Input.Tick()));
+        hosts().stream().filter(host -> !host.clockHeld).forEach(host -> host.handle(new Input.Tick()));
         connectAll();
         settle();
     }

@@ -29,7 +29,7 @@ public final class BroadcastHost implements Effects {
     private List<ReplicatedEntry> applied = new ArrayList<>();
     private long appliedChain;
     private long durableBatch;
-    private final TreeMap<String, ArrayDeque<Held>> held = new TreeMap<>();
+    private final TreeMap<Integer, ArrayDeque<Held>> held = new TreeMap<>();
     private final TreeMap<Long, BroadcastDisk.State> pins = new TreeMap<>();
     private final ArrayDeque<Input> transfers = new ArrayDeque<>();
     private final ArrayDeque<Effect.FetchSnapshot> fetches = new ArrayDeque<>();
@@ -37,6 +37,8 @@ public final class BroadcastHost implements Effects {
 
     /** While set, {@link BroadcastCluster#settle} makes nothing durable. */
     public boolean diskHeld;
+    /** While set, {@link BroadcastCluster#tick} passes this peer over. */
+    public boolean clockHeld;
     /** While set, settling does not fetch snapshots. */
     public boolean fetchHeld;
     /** While set, every snapshot fetch fails. */
@@ -262,7 +264,9 @@ public final class BroadcastHost implements Effects {
 
     private void hold(Effect.Send send) {
         long batch = send.when() == Effect.When.NOW ? 0 : disk.lastEmitted();
-        held.computeIfAbsent(send.to() + "/" + send.message().lane(), key -> new ArrayDeque<>())
+        int lane = send.to().value() * PeerMessage.Lane.values().length
+                + send.message().lane().ordinal();
+        held.computeIfAbsent(lane, key -> new ArrayDeque<>())
                 .add(new Held(send.to(), send.link(), send.message(), batch));
         release();
     }

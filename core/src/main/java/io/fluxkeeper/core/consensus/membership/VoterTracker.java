@@ -70,6 +70,12 @@ public final class VoterTracker {
         return persisted.members();
     }
 
+    /** The committed voters; null if this peer knows no configuration. */
+    public @Nullable VoterSet committed() {
+        JointConfig members = persisted.members();
+        return members == null ? null : members.committed();
+    }
+
     /**
      * The voter sets whose majorities the ensemble may still need; empty if this peer knows no configuration. The old voters count until
      * another new voter has stored the commit, because the loss of this peer could leave the others in the joint configuration.

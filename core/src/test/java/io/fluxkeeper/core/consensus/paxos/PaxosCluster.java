@@ -17,12 +17,17 @@ import java.util.random.RandomGenerator;
 /**
  * An in-memory ensemble of {@link MultiPaxos} peers. Each message is checked against its sender's disk when it is sent.
  */
-final class PaxosCluster extends BroadcastCluster {
+public final class PaxosCluster extends BroadcastCluster {
     static final PaxosTiming TIMING = new PaxosTiming(2, 4, 10, 20, 20, 200, 20);
     static final PaxosLimits LIMITS = PaxosLimits.DEFAULT;
 
     PaxosCluster(int peers) {
-        this(peers, TIMING, LIMITS, new SplittableRandom(1));
+        this(peers, 1);
+    }
+
+    /** @param seed determines the election timeouts */
+    public PaxosCluster(int peers, long seed) {
+        this(peers, TIMING, LIMITS, new SplittableRandom(seed));
     }
 
     PaxosCluster(int peers, PaxosTiming timing, PaxosLimits limits, SplittableRandom random) {

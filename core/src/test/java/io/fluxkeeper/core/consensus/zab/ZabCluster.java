@@ -3,14 +3,14 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 
 /** An in-memory ensemble of {@link Zab} peers. */
-final class ZabCluster extends BroadcastCluster {
+public final class ZabCluster extends BroadcastCluster {
     static final ZabTiming TIMING = new ZabTiming(2, 3, 3, 10, 20, 20, 200, 20);
     static final ZabLimits LIMITS = ZabLimits.DEFAULT;
 
     final ZabTiming timing;
     final ZabLimits limits;
 
-    ZabCluster(int peers) {
+    public ZabCluster(int peers) {
         this(peers, TIMING, LIMITS);
     }
 
