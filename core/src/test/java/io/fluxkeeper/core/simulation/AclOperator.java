@@ -28,12 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates an operator who grants and revokes read access while guests read at all peers. Once a revocation is
- * acknowledged, no peer may show the znode to a guest. The operator also creates TTL znodes. Active for seeds from
- * {@link #FIRST_SEED} up to {@link OperationMix#RICH_SEED}; other runs do not enforce ACLs.
+ * acknowledged, no peer may show the znode to a guest. The operator also creates TTL znodes. Other runs do not
+ * enforce ACLs.
  */
 final class AclOperator {
-    static final long FIRST_SEED = 4_000_000;
-
     private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
     private static final List<Identity> GUESTS =
             List.of(new Identity("digest", "anna:x"), new Identity("digest", "bert:x"), new Identity("sasl", "carl"));
@@ -55,7 +53,7 @@ final class AclOperator {
     AclOperator(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 43);
-        this.atWork = seed >= FIRST_SEED && seed < OperationMix.RICH_SEED;
+        this.atWork = simulation.has(Scenario.ACLS);
     }
 
     /** Whether ACLs are enforced. */

@@ -24,8 +24,6 @@ import java.util.function.BooleanSupplier;
  * that could send one. The current data is intact, so the majority must serve without an operator.
  */
 final class DamageWithoutQuorum {
-    static final long FIRST_SEED = 5_750_000;
-
     private static final String CHECKER = "an intact majority serves";
     private static final String PATH = "/past";
     private static final int TICKS_MAX = 2_000;
@@ -43,11 +41,7 @@ final class DamageWithoutQuorum {
     DamageWithoutQuorum(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 73);
-        this.enabled = covers(seed);
-    }
-
-    static boolean covers(long seed) {
-        return seed >= FIRST_SEED && seed < MembershipOperator.FIRST_SEED;
+        this.enabled = simulation.has(Scenario.DAMAGE_WITHOUT_QUORUM);
     }
 
     boolean needsQuiet() {

@@ -78,7 +78,9 @@ final class GrayFailures {
     /** Requires an otherwise idle ensemble in which no peer is considered slow yet. */
     void runScenario() {
         List<SimulatedPeer> peers = simulation.peers();
-        boolean quiet = seed < UpgradeOperator.FIRST_SEED
+        boolean quiet = simulation
+                        .scenarios()
+                        .areAmong(Scenario.STALLED_LINKS, Scenario.LASTING_PARTITIONS, Scenario.BLOBS, Scenario.RECIPES)
                 && simulation.options().bounds().counterMax() > 10_000;
         if (!quiet || peers.size() < 3) {
             return;

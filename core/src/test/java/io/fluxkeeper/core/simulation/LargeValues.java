@@ -6,13 +6,8 @@ import io.fluxkeeper.core.value.BlobRef;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
-/**
- * For seeds from {@link #FIRST_SEED} on, many values are large enough to be stored as blobs. Otherwise such a run is of
- * the same kind as that of {@code seed - FIRST_SEED}: with upgrades, operator mistakes or membership changes.
- */
+/** The values of runs with {@link Scenario#BLOBS}, many of which are large enough to be stored as blobs. */
 final class LargeValues {
-    static final long FIRST_SEED = 10_000_000;
-
     /** Flush bounds scaled down for the simulation, so that the change log is flushed ahead of pending rows. */
     static final CheckpointBounds FOLDS = new CheckpointBounds(20, 1_000, 3_000, 30_000);
 

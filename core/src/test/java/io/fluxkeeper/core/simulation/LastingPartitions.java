@@ -16,8 +16,6 @@ import java.util.List;
  * still reaches a quorum, writes must commit within a bound. Consecutive seeds go through all connectivity graphs.
  */
 final class LastingPartitions {
-    static final long FIRST_SEED = 500_000;
-
     /** Ten election timeouts, which leaves time for a snapshot transfer on slow disks. */
     private static final int COMMIT_TICKS_MAX = 300;
 
@@ -32,12 +30,9 @@ final class LastingPartitions {
         graph = graphOf(seed);
     }
 
-    static boolean covers(long seed) {
-        return seed >= FIRST_SEED && seed < UpgradeOperator.FIRST_SEED;
-    }
-
     static Connectivity graphOf(long seed) {
-        int index = (int) ((seed - FIRST_SEED) % (Connectivity.count(3) + Connectivity.count(5)));
+        int index = (int)
+                ((seed - Scenario.LASTING_PARTITIONS.firstSeed()) % (Connectivity.count(3) + Connectivity.count(5)));
         // The odd factor permutes the graphs, so that a few consecutive seeds already have very different ones.
         return index < Connectivity.count(3)
                 ? new Connectivity(3, index)

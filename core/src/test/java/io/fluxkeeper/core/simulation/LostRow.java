@@ -20,8 +20,6 @@ import java.util.function.BooleanSupplier;
  * --accept-loss}. Then all must serve again, with every other znode. The history changes, so the run ends here.
  */
 final class LostRow {
-    static final long FIRST_SEED = 7_500_000;
-
     private static final String SILENT = "no silent loss";
     private static final String HEALS = "accepted loss heals";
     private static final int WAIT_TICKS = 150;
@@ -33,10 +31,6 @@ final class LostRow {
     LostRow(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 61);
-    }
-
-    static boolean covers(long seed) {
-        return seed >= FIRST_SEED && seed < Restores.FIRST_SEED;
     }
 
     /** Requires an ensemble without clients, whose peers all have the same checkpoint. */

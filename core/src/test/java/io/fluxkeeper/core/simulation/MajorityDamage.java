@@ -23,8 +23,6 @@ import java.util.function.BooleanSupplier;
  */
 final class MajorityDamage {
 
-    static final long FIRST_SEED = 7_000_000;
-
     private static final String CHECKER = "damage heals";
     private static final int ROUNDS = 3;
     private static final int TICKS_MAX = 1_500;
@@ -38,7 +36,7 @@ final class MajorityDamage {
     MajorityDamage(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 59);
-        this.enabled = seed / UpgradeOperator.FIRST_SEED == FIRST_SEED / UpgradeOperator.FIRST_SEED;
+        this.enabled = simulation.has(Scenario.MAJORITY_DAMAGE);
     }
 
     /** Whether clients must pause. */

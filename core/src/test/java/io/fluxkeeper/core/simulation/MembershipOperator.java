@@ -29,13 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates an operator who rewrites the member list during the fault phase: peers leave and rejoin, with or without
- * their disk, switch between voter and observer, and change address. Afterwards all peers are added back. Active for
- * seeds from {@link #FIRST_SEED} up to those of {@link MajorityDamage}; for lower seeds the members come from the
- * command line.
+ * their disk, switch between voter and observer, and change address. Afterwards all peers are added back. In other
+ * runs, the members come from the command line.
  */
 final class MembershipOperator {
-    static final long FIRST_SEED = 6_000_000;
-
     private static final int COME_UP_MAX = 20;
     private static final long CONNECTION = 0;
 
@@ -71,7 +68,7 @@ final class MembershipOperator {
     MembershipOperator(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 47);
-        this.atWork = seed >= FIRST_SEED && seed < MajorityDamage.FIRST_SEED;
+        this.atWork = simulation.has(Scenario.MEMBERSHIP_CHANGES);
     }
 
     private MemberList all() {

@@ -33,9 +33,6 @@ final class OperationMix {
 
     private static final int REGISTERS = 3;
 
-    /** Seeds from this one on include compound and conditional writes. */
-    static final long RICH_SEED = 5_000_000;
-
     private static final int RICH_EVERY = 3;
 
     /** One in this many writes involves containers. */

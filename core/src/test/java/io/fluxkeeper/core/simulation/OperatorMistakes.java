@@ -24,12 +24,10 @@ import java.util.stream.Stream;
 
 /**
  * Simulates operator mistakes during the fault phase and corrects them when it ends: peers are restarted one by one
- * with incomplete peer lists, and single peers are restored from backups. Active for seeds from {@link #FIRST_SEED} up
- * to those of {@link UnsafeRecoveries}; otherwise every peer starts with the full list.
+ * with incomplete peer lists, and single peers are restored from backups. In all other runs, every peer starts with
+ * the full list.
  */
 final class OperatorMistakes {
-    static final long FIRST_SEED = 2_000_000;
-
     /** One in this many ensembles starts as a single peer. */
     private static final int BEGINS_ALONE = 4;
 
@@ -51,7 +49,7 @@ final class OperatorMistakes {
     OperatorMistakes(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 37);
-        this.atWork = seed >= FIRST_SEED && seed < UnsafeRecoveries.FIRST_SEED;
+        this.atWork = simulation.has(Scenario.OPERATOR_MISTAKES);
         if (atWork && seed % BEGINS_ALONE == 0) {
             PeerId first = new PeerId(1);
             wrongLines.put(first, new TreeSet<>(List.of(first)));

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One client's use of locks, a queue, counters and the past. All clients share the same few znodes. */
 final class RecipeMix {
-    /** Added to a seed of any other kind, this makes its clients use recipes too. */
-    static final long FIRST_SEED = 20_000_000;
-
     private static final ZnodePath QUEUE = ZnodePath.of("/queue");
     private static final ZnodePath VALUES = ZnodePath.of("/values");
     private static final ZnodePath COUNTER = VALUES.child("counter");

@@ -29,12 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates an operator whose flags disagree with the member list: all machines get new addresses, a peer's data is
- * started at test addresses, and peer 1 keeps a single-peer flag. Peers have addresses only in these runs, from
- * {@link #FIRST_SEED} on; a link then requires the peer with the higher id to dial the correct address of the other.
+ * started at test addresses, and peer 1 keeps a single-peer flag. Peers have addresses only in these runs;
+ * a link then requires the peer with the higher id to dial the correct address of the other.
  */
 final class Relocations {
-    static final long FIRST_SEED = 9_000_000;
-
     private static final PeerId FIRST = new PeerId(1);
     private static final String TEST_SITE = "test";
     private static final int BOOTSTRAP_DELAY_TICKS = 20;
@@ -62,7 +60,7 @@ final class Relocations {
     Relocations(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 59);
-        this.atWork = seed >= FIRST_SEED;
+        this.atWork = simulation.has(Scenario.RELOCATIONS);
     }
 
     boolean isAtWork() {

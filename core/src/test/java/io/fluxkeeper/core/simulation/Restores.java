@@ -21,12 +21,9 @@ import java.util.TreeMap;
 
 /**
  * Simulates an operator who starts the ensemble from a backup: some peers are restored, at different times, and the
- * others start empty. Faults begin during bootstrap. Active for seeds from {@link #FIRST_SEED} up to those of
- * {@link Relocations}.
+ * others start empty. Faults begin during bootstrap.
  */
 final class Restores {
-    static final long FIRST_SEED = 8_000_000;
-
     private static final Zxid BACKUP_ZXID = Zxid.of(3, 7);
     private static final long BACKUP_CHAIN = 37;
 
@@ -39,7 +36,7 @@ final class Restores {
 
     /** Must be called before any peer starts. */
     static void prepare(Simulation simulation, long seed) {
-        if (seed < FIRST_SEED || seed >= Relocations.FIRST_SEED) {
+        if (!simulation.has(Scenario.RESTORES)) {
             return;
         }
         SplittableRandom random = new SplittableRandom(~seed * 53);

@@ -13,7 +13,6 @@ import java.util.SplittableRandom;
 
 /** Damages the state files of running peers, which must replace them without a restart. */
 final class RunningDamage {
-    static final long FIRST_SEED = 5_500_000;
     static final String CHECKER = "running peers repair";
 
     private static final int ALARM_TICKS = 15;
@@ -28,8 +27,8 @@ final class RunningDamage {
     RunningDamage(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 67);
-        this.rewrites = seed >= FIRST_SEED && seed < MembershipOperator.FIRST_SEED;
-        this.damagesAll = seed >= FIRST_SEED && seed < DamageWithoutQuorum.FIRST_SEED;
+        this.rewrites = simulation.has(Scenario.RUNNING_DAMAGE) || simulation.has(Scenario.DAMAGE_WITHOUT_QUORUM);
+        this.damagesAll = simulation.has(Scenario.RUNNING_DAMAGE);
     }
 
     /** Limits the size of the change log, so that shortening it drops blocks of a log as small as a run's. */

@@ -82,8 +82,7 @@ final class Simulation {
 
     private final long seed;
     private final long givenSeed;
-    private final boolean recipes;
-    private final boolean large;
+    private final Scenarios scenarios;
     private final Algorithm algorithm;
     private final SimulationOptions options;
     private final EventQueue events = new EventQueue();
@@ -157,15 +156,13 @@ final class Simulation {
     /** @param text whether to record a readable trace; each line is also passed to {@code reader} */
     Simulation(String consensus, long given, boolean text, Consumer<String> reader) {
         givenSeed = given;
-        recipes = given >= RecipeMix.FIRST_SEED;
-        long plain = recipes ? given - RecipeMix.FIRST_SEED : given;
-        large = plain >= LargeValues.FIRST_SEED;
-        seed = large ? plain - LargeValues.FIRST_SEED : plain;
+        scenarios = Scenarios.of(given);
+        seed = scenarios.baseSeed();
         algorithm = Broadcasts.algorithm(consensus);
         SplittableRandom random = new SplittableRandom(seed);
         // A separate root, so that optional features do not change the random streams of seeds that lack them.
         SplittableRandom added = new SplittableRandom(~seed);
-        options = SimulationOptions.draw(seed, random.split());
+        options = SimulationOptions.draw(scenarios, random.split());
         trace = new Trace(events, text, reader);
         trace.event("options", seed, options::toString);
         StaleMessages leftovers = new StaleMessages(options.leftovers(), added.split());
@@ -197,7 +194,7 @@ final class Simulation {
         for (int i = 0; i < inLine(seed); i++) {
             clientsInLine.add(new FifoClient(this, FIRST_IN_LINE + i, added.split()));
         }
-        if (recipes) {
+        if (hasRecipes()) {
             clockAhead = DAY; // a clock that jumps back must not give a queue element a due time before 1970
             peers.values().forEach(peer -> readOnlyClients.add(new ReadOnlyClient(this, peer, added.split())));
         }
@@ -254,7 +251,7 @@ final class Simulation {
                 return result();
             }
             majorityDamage.run();
-            if (LostRow.covers(seed) && peers.size() > 1) {
+            if (has(Scenario.LOST_ROW) && peers.size() > 1) {
                 majorityDamage.settle();
                 new LostRow(this, seed).run();
                 return result();
@@ -278,7 +275,7 @@ final class Simulation {
                 acceptedLoss.partAndMeet();
                 return result();
             }
-            if (LastingPartitions.covers(seed)) {
+            if (has(Scenario.LASTING_PARTITIONS)) {
                 new LastingPartitions(this, seed).run();
                 network.heal();
             }
@@ -317,7 +314,7 @@ final class Simulation {
                 trace.event("phase", 6, () -> "clients of a service come that was emptied, or restored from a copy");
                 survivors.comeFrom(otherHistory());
             }
-            if (large) {
+            if (hasLargeValues()) {
                 trace.event("phase", 8, () -> "values are damaged at several peers at once");
                 corruption.run();
                 runUntilDone("after damage at several peers", List.of());
@@ -658,22 +655,30 @@ final class Simulation {
         return network;
     }
 
+    Scenarios scenarios() {
+        return scenarios;
+    }
+
+    boolean has(Scenario scenario) {
+        return scenarios.has(scenario);
+    }
+
     /** Whether clients use compound and conditional writes. */
     boolean isRich() {
-        return seed >= OperationMix.RICH_SEED;
+        return has(Scenario.RICH_WRITES);
     }
 
     boolean hasBusyStores() {
-        return large && seed % 2 == 1;
+        return hasLargeValues() && seed % 2 == 1;
     }
 
     boolean hasLargeValues() {
-        return large;
+        return has(Scenario.BLOBS);
     }
 
     /** Whether clients also use locks, queues, reads of the past and read-only connections. */
     boolean hasRecipes() {
-        return recipes;
+        return has(Scenario.RECIPES);
     }
 
     UpgradeOperator operator() {

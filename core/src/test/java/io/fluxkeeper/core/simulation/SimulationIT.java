@@ -46,8 +46,8 @@ class SimulationIT {
     void invariantsHoldAcrossAnUpgrade(String consensus) throws InterruptedException {
         long containersDeleted = 0;
         // Only one run in ten lasts long enough after the upgrade to delete a container.
-        for (long first = UpgradeOperator.FIRST_SEED + 1;
-                containersDeleted == 0 && first < UpgradeOperator.FIRST_SEED + 150;
+        for (long first = Scenario.UPGRADES.firstSeed() + 1;
+                containersDeleted == 0 && first < Scenario.UPGRADES.firstSeed() + 150;
                 first += 15) {
             containersDeleted = new SimulationRun(consensus, false, each -> {})
                     .run(first, first + 14)
@@ -61,7 +61,7 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void operatorMistakesLoseNoData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(OperatorMistakes.FIRST_SEED + 1, OperatorMistakes.FIRST_SEED + 30);
+                .run(Scenario.OPERATOR_MISTAKES.firstSeed() + 1, Scenario.OPERATOR_MISTAKES.firstSeed() + 30);
         assertThat(totals.memberSets()).isGreaterThan(totals.seeds());
         assertThat(totals.restored()).isPositive();
     }
@@ -70,7 +70,7 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void unsafeRecoveryLosesNoMoreThanTheOperatorAccepts(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(UnsafeRecoveries.FIRST_SEED + 1, UnsafeRecoveries.FIRST_SEED + 5);
+                .run(Scenario.UNSAFE_RECOVERIES.firstSeed() + 1, Scenario.UNSAFE_RECOVERIES.firstSeed() + 5);
         assertThat(totals.wentAlone()).isPositive();
     }
 
@@ -79,7 +79,7 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void revokedAccessNeverExposesData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(AclOperator.FIRST_SEED + 1, AclOperator.FIRST_SEED + 15);
+                .run(Scenario.ACLS.firstSeed() + 1, Scenario.ACLS.firstSeed() + 15);
         assertThat(totals.denied()).isPositive();
         assertThat(totals.expired()).isPositive();
     }
@@ -88,7 +88,8 @@ class SimulationIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void invariantsHoldWithRichWrites(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, totals -> {}).run(OperationMix.RICH_SEED + 1, OperationMix.RICH_SEED + 12);
+        new SimulationRun(consensus, false, totals -> {})
+                .run(Scenario.RICH_WRITES.firstSeed() + 1, Scenario.RICH_WRITES.firstSeed() + 12);
     }
 
     /** An operator removes and adds peers, and moves them. */
@@ -96,7 +97,7 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void invariantsHoldDuringMembershipChanges(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(MembershipOperator.FIRST_SEED + 1, MembershipOperator.FIRST_SEED + 12);
+                .run(Scenario.MEMBERSHIP_CHANGES.firstSeed() + 1, Scenario.MEMBERSHIP_CHANGES.firstSeed() + 12);
         assertThat(totals.memberSets()).isGreaterThan(2 * totals.seeds());
     }
 
@@ -105,21 +106,23 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void repairIsAutomaticWhileEachRowAndEntryHasAnIntactCopy(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
-                .run(MajorityDamage.FIRST_SEED + 1, MajorityDamage.FIRST_SEED + 20);
+                .run(Scenario.MAJORITY_DAMAGE.firstSeed() + 1, Scenario.MAJORITY_DAMAGE.firstSeed() + 20);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void aRowWithoutAnIntactCopyIsLostOnlyIfTheOperatorAcceptsIt(String consensus) throws InterruptedException {
-        SimulationRun.Totals totals =
-                new SimulationRun(consensus, false, each -> {}).run(LostRow.FIRST_SEED + 1, LostRow.FIRST_SEED + 12);
+        SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
+                .run(Scenario.LOST_ROW.firstSeed() + 1, Scenario.LOST_ROW.firstSeed() + 12);
         assertThat(totals.wentAlone()).isPositive();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void runningPeersReplaceTheirDamagedStateFiles(String consensus) throws InterruptedException {
-        for (long first : List.of(RunningDamage.FIRST_SEED, LargeValues.FIRST_SEED + RunningDamage.FIRST_SEED)) {
+        for (long first : List.of(
+                Scenario.RUNNING_DAMAGE.firstSeed(),
+                Scenario.BLOBS.firstSeed() + Scenario.RUNNING_DAMAGE.firstSeed())) {
             new SimulationRun(consensus, false, each -> {}).run(first + 1, first + 8);
         }
     }
@@ -129,29 +132,31 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void aMajorityWithIntactCurrentDataServes(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
-                .run(DamageWithoutQuorum.FIRST_SEED, DamageWithoutQuorum.FIRST_SEED + 5);
+                .run(Scenario.DAMAGE_WITHOUT_QUORUM.firstSeed(), Scenario.DAMAGE_WITHOUT_QUORUM.firstSeed() + 5);
     }
 
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void restoredBackupIsNeverLost(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {}).run(Restores.FIRST_SEED + 1, Restores.FIRST_SEED + 20);
+        new SimulationRun(consensus, false, each -> {})
+                .run(Scenario.RESTORES.firstSeed() + 1, Scenario.RESTORES.firstSeed() + 20);
     }
 
     /** An operator renumbers all peers, starts copies at other addresses, and leaves stale flags. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void conflictingFlagsAndMemberListNeverSplitTheEnsemble(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {}).run(Relocations.FIRST_SEED + 1, Relocations.FIRST_SEED + 12);
+        new SimulationRun(consensus, false, each -> {})
+                .run(Scenario.RELOCATIONS.firstSeed() + 1, Scenario.RELOCATIONS.firstSeed() + 12);
     }
 
     /** Repeats the other kinds of run with blobs, which are stored in the journal, read from it and compacted. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void largeValuesAreNeverLost(String consensus) throws InterruptedException {
-        for (long kind = 0; kind <= MembershipOperator.FIRST_SEED; kind += UpgradeOperator.FIRST_SEED) {
-            long first = LargeValues.FIRST_SEED + kind + 1;
+        for (long kind = 0; kind <= Scenario.MEMBERSHIP_CHANGES.firstSeed(); kind += Scenario.UPGRADES.firstSeed()) {
+            long first = Scenario.BLOBS.firstSeed() + kind + 1;
             new SimulationRun(consensus, false, each -> {}).run(first, first + 3);
         }
     }
@@ -161,26 +166,27 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void invariantsHoldWithRecipes(String consensus) throws InterruptedException {
         for (long kind : List.of(
-                UpgradeOperator.FIRST_SEED,
-                DamageWithoutQuorum.FIRST_SEED,
-                MembershipOperator.FIRST_SEED,
-                Restores.FIRST_SEED,
-                LargeValues.FIRST_SEED + RunningDamage.FIRST_SEED)) {
-            long first = RecipeMix.FIRST_SEED + kind + 1;
+                Scenario.UPGRADES.firstSeed(),
+                Scenario.DAMAGE_WITHOUT_QUORUM.firstSeed(),
+                Scenario.MEMBERSHIP_CHANGES.firstSeed(),
+                Scenario.RESTORES.firstSeed(),
+                Scenario.BLOBS.firstSeed() + Scenario.RUNNING_DAMAGE.firstSeed())) {
+            long first = Scenario.RECIPES.firstSeed() + kind + 1;
             new SimulationRun(consensus, false, each -> {}).run(first, first + 1);
         }
     }
 
     @Test
     void readOnlyConnectionSeesARestoredBackupBeforeTheFirstTransaction() {
-        new Simulation(CONSENSUS, RecipeMix.FIRST_SEED + Restores.FIRST_SEED + 14).run();
+        new Simulation(CONSENSUS, Scenario.RECIPES.firstSeed() + Scenario.RESTORES.firstSeed() + 14).run();
     }
 
     @Test
     void everyKindOfOperationSucceedsInSomeRun() {
         Set<Class<?>> missing = kindsOf(Operation.class).collect(Collectors.toCollection(HashSet::new));
         for (int run = 1; run <= 50 && !missing.isEmpty(); run++) {
-            Simulation simulation = new Simulation(CONSENSUS, RecipeMix.FIRST_SEED + OperationMix.RICH_SEED + run);
+            Simulation simulation =
+                    new Simulation(CONSENSUS, Scenario.RECIPES.firstSeed() + Scenario.RICH_WRITES.firstSeed() + run);
             simulation.run();
             missing.removeAll(simulation.model().succeededOperations());
         }
@@ -192,7 +198,8 @@ class SimulationIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void aConfirmedLeaseIsNeverCutShort(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {}).run(StalledLinks.FIRST_SEED, StalledLinks.FIRST_SEED + 5);
+        new SimulationRun(consensus, false, each -> {})
+                .run(Scenario.STALLED_LINKS.firstSeed(), Scenario.STALLED_LINKS.firstSeed() + 5);
     }
 
     /** After the faults, some links stay down. */
@@ -200,7 +207,7 @@ class SimulationIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void writesCommitWheneverOneVoterReachesAQuorum(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
-                .run(LastingPartitions.FIRST_SEED, LastingPartitions.FIRST_SEED + 30);
+                .run(Scenario.LASTING_PARTITIONS.firstSeed(), Scenario.LASTING_PARTITIONS.firstSeed() + 30);
     }
 
     @ParameterizedTest

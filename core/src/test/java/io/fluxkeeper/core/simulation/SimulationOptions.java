@@ -82,10 +82,12 @@ record SimulationOptions(
      */
     record Bounds(int historyCount, int counterMax, int changeLogCount, int pending) {}
 
-    static SimulationOptions draw(long seed, SplittableRandom random) {
+    static SimulationOptions draw(Scenarios scenarios, SplittableRandom random) {
         int peers = random.nextInt(8) == 0 ? 5 : 3;
         return new SimulationOptions(
-                LastingPartitions.covers(seed) ? LastingPartitions.graphOf(seed).peers() : peers,
+                scenarios.has(Scenario.LASTING_PARTITIONS)
+                        ? LastingPartitions.graphOf(scenarios.baseSeed()).peers()
+                        : peers,
                 1 + random.nextInt(4),
                 250 + random.nextInt(350),
                 15 + random.nextInt(120),
@@ -116,7 +118,7 @@ record SimulationOptions(
                         some(random, 6),
                         1_000 + random.nextInt(2_000)),
                 new Bounds(
-                        random.nextInt(3) == 0 || DamageWithoutQuorum.covers(seed) ? 5 : 1_000,
+                        random.nextInt(3) == 0 || scenarios.has(Scenario.DAMAGE_WITHOUT_QUORUM) ? 5 : 1_000,
                         random.nextInt(4) == 0 ? 40 : 1 << 20,
                         random.nextInt(3) == 0 ? 30 : 10_000,
                         random.nextInt(4) == 0 ? 6 : 10_000),
@@ -125,7 +127,9 @@ record SimulationOptions(
                 random.nextInt(8) == 7 ? 1 + random.nextInt(12) : 0,
                 random.nextInt(8) == 3 ? 20 + random.nextInt(180) : 0,
                 random.nextInt(4) == 0,
-                random.nextInt(8) == 5 && !DamageWithoutQuorum.covers(seed) ? 1_500 + random.nextInt(2_000) : 0,
+                random.nextInt(8) == 5 && !scenarios.has(Scenario.DAMAGE_WITHOUT_QUORUM)
+                        ? 1_500 + random.nextInt(2_000)
+                        : 0,
                 random.nextInt(4) == 0);
     }
 

@@ -118,7 +118,8 @@ final class SimulationRun {
                 second = "\na second run of it found " + same.getMessage();
             }
         }
-        return "seed " + seed + " with " + again.options() + "\n" + violation.getMessage() + second
+        return "seed " + seed + " with " + again.scenarios().all() + " and " + again.options() + "\n"
+                + violation.getMessage() + second
                 + "\nreplay: mvn -q -B -pl core -am verify -Psimulate -Dsim.consensus=" + consensus + " -Dsim.seed="
                 + seed
                 + "\n" + String.join("\n", last);

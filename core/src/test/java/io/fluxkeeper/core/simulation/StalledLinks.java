@@ -15,8 +15,6 @@ import java.util.SplittableRandom;
  * an idle ensemble, where no writes replace what that leader has logged, and later among the other faults.
  */
 final class StalledLinks {
-    static final long FIRST_SEED = 400_000;
-
     private static final int IDLE_ROUNDS = 3;
     private static final int HOLDERS_MAX = 6;
     private static final int SESSION_TICKS = 100;
@@ -34,7 +32,7 @@ final class StalledLinks {
     StalledLinks(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 71);
-        this.enabled = seed >= FIRST_SEED && seed < LastingPartitions.FIRST_SEED;
+        this.enabled = simulation.has(Scenario.STALLED_LINKS);
     }
 
     /** Whether the ordinary clients must wait. */

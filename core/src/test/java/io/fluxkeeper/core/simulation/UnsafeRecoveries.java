@@ -26,11 +26,9 @@ import java.util.TreeSet;
  * Simulates an operator who leaves {@code --accept-loss} on the command line of some or all peers, and partitions long
  * enough to trigger unsafe recovery. The history may then fork, so client guarantees are not checked. Instead, one
  * history must serve in the end, a peer with another history must keep and report it, and no delivered entry may be
- * lost. Active for seeds from {@link #FIRST_SEED} up to those of {@link AclOperator}.
+ * lost.
  */
 final class UnsafeRecoveries {
-    static final long FIRST_SEED = 3_000_000;
-
     /** Longer than a peer waits for a leader before it forces a new configuration. */
     private static final int PARTED_TICKS_MAX = 500;
 
@@ -51,7 +49,7 @@ final class UnsafeRecoveries {
     UnsafeRecoveries(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 41);
-        this.atWork = seed >= FIRST_SEED && seed < AclOperator.FIRST_SEED;
+        this.atWork = simulation.has(Scenario.UNSAFE_RECOVERIES);
         this.leftEverywhere = atWork && seed % 3 == 0;
     }
 

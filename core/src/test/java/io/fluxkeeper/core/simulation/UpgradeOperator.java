@@ -17,13 +17,10 @@ import java.util.TreeMap;
 
 /**
  * Simulates rolling upgrades and occasional downgrades, requests the newest semantics version until it is enabled, and
- * then changes settings. Active for seeds from {@link #FIRST_SEED} up to those of {@link OperatorMistakes}. In all other runs,
- * every peer has the newest release, the newest semantics version applies from the start, and settings do not change.
+ * then changes settings. In all other runs, every peer has the newest release, the newest semantics version applies
+ * from the start, and settings do not change.
  */
 final class UpgradeOperator {
-    /** The first seed whose peers run different releases. */
-    static final long FIRST_SEED = 1_000_000;
-
     private static final int NEWEST = SemanticsVersion.known();
 
     /** Ticks without a response after which the operator tries another peer. */
@@ -54,7 +51,7 @@ final class UpgradeOperator {
     UpgradeOperator(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 31);
-        this.atWork = seed >= FIRST_SEED && seed < OperatorMistakes.FIRST_SEED;
+        this.atWork = simulation.has(Scenario.UPGRADES);
     }
 
     /** Whether peers run different releases in this run. */
