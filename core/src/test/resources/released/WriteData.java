@@ -21,9 +21,15 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.store.StateChange;
+import io.fluxkeeper.core.store.StateDelta;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.Stat;
@@ -47,6 +53,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -266,6 +273,13 @@ final class WriteData {
                         new RecipeOperation.Leave(queue, token, List.of())))
                 .block(PATIENCE);
 
+        client.multi(List.of(
+                        new RecipeOperation.Lock(ZnodePath.of(parent + "/tried"), LockKind.SHARED, 1, 1, null, true),
+                        new Operation.Create(parent + "/restored", null, CreateMode.PERSISTENT, null),
+                        new RecipeOperation.Versions(ZnodePath.of(parent + "/restored"), 41, 7)))
+                .block(PATIENCE);
+        inheritedAcls(client, parent + "/guarded");
+
         // The large element's blob reference moves with a retry, a promotion and a failure.
         SharedQueue<String> work =
                 SharedQueue.of(queue.value(), String.class).attempts(2).retryDelay(Duration.ofMillis(1));
@@ -277,6 +291,19 @@ final class WriteData {
                 .retry(1)
                 .onErrorComplete(ArithmeticException.class)
                 .blockLast(PATIENCE);
+    }
+
+    /** A later version that derived other ACLs from the journal would arrive at another digest. */
+    private static void inheritedAcls(FluxkeeperClient client, String parent) {
+        List<Acl> acl = List.of(
+                new Acl(Acl.READ | Acl.CREATE, new Identity("user", "anna")), new Acl(Acl.READ, Identity.ANYONE));
+        client.create(parent, null, CreateMode.PERSISTENT, acl).block(PATIENCE);
+        for (CreateOption option : List.of(CreateOption.INHERIT_ACL, CreateOption.CREATORS_ACL)) {
+            client.create(new CreateSpec(parent + "/" + option, null, CreateMode.PERSISTENT, null, null, Set.of(option)))
+                    .block(PATIENCE);
+        }
+        client.multi(List.of(new RecipeOperation.Lock(ZnodePath.of(parent + "/lock"), LockKind.EXCLUSIVE, 1, 1, null)))
+                .block(PATIENCE);
     }
 
     /** Compresses well, and differs for each size. */
@@ -304,7 +331,7 @@ final class WriteData {
 
     /**
      * A second ensemble, whose members an operator has changed. Such peers keep their addresses, so later versions open
-     * these directories but cannot run them on other ports.
+     * these directories but cannot run them on other ports. One peer has placeholders for its blocks.
      */
     private void writeMembers(Path target) throws Exception {
         for (int id = 1; id <= 3; id++) {
@@ -318,12 +345,38 @@ final class WriteData {
         String observer = "127.0.0.1:" + ports.get(follower - 1) + ":" + ports.get(follower + 2) + ":observer";
         client.members().change(Map.of(follower, observer)).block(PATIENCE);
         client.create("/after-the-change", null).block(PATIENCE);
+        for (int i = 0; i < 300; i++) { // seals blocks of both logs
+            client.create("/replaced-" + i, pattern(400)).block(PATIENCE);
+            client.delete("/replaced-" + i).block(PATIENCE);
+        }
         client.close().block(PATIENCE);
         for (int id = 1; id <= 3; id++) {
             stop(id);
         }
+        loseBlocks(follower, data.resolve("data-" + follower));
         recordPeers(data, target);
         zip(data, target.resolve("data.zip"));
+    }
+
+    /** Stores the rows that a peer writes when it finds no intact copy of its oldest block of each log. */
+    private void loseBlocks(int id, Path directory) throws IOException {
+        try (PeerRecovery.Recovered recovered = recover(id, directory)) {
+            StateStore store = recovered.store();
+            List<String> blocks = new ArrayList<>();
+            for (StateTable table : List.of(StateTable.CHANGES, StateTable.UNDO)) {
+                blocks.add(store.read(table, "", Integer.MAX_VALUE).keys().stream()
+                        .filter(key -> StateTable.ofBlock(key) == table)
+                        .findFirst()
+                        .orElseThrow());
+            }
+            List<StateChange> placeholders = recovered.state().markLost(blocks).rows();
+            if (placeholders.size() != blocks.size()) {
+                throw new IllegalStateException("no placeholder for some of " + blocks);
+            }
+            StateMeta meta = store.meta();
+            store.stage(new StateDelta(meta.applied(), meta.chain(), meta.digest(), placeholders));
+            store.commit();
+        }
     }
 
     /** A session of a user at that peer. */
@@ -419,7 +472,7 @@ final class WriteData {
         delete(copy);
     }
 
-    private List<String> peer(int id, Path directory) throws IOException {
+    private PeerRecovery.Recovered recover(int id, Path directory) throws IOException {
         PeerId self = new PeerId(id);
         DiskFiles files = new DiskFiles(directory);
         PeerRecovery.Options options = new PeerRecovery.Options(
@@ -429,8 +482,12 @@ final class WriteData {
                 false,
                 false,
                 JournalSettings.DEFAULT);
+        return PeerRecovery.start(files, new MvStateStores(files, self), options);
+    }
+
+    private List<String> peer(int id, Path directory) throws IOException {
         List<String> lines = new ArrayList<>();
-        try (PeerRecovery.Recovered recovered = PeerRecovery.start(files, new MvStateStores(files, self), options)) {
+        try (PeerRecovery.Recovered recovered = recover(id, directory)) {
             StateMachine state = recovered.state();
             state.tree().values().setSource((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
             lines.add("membership " + recovered.log().membership());

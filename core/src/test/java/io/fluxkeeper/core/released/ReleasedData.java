@@ -22,7 +22,8 @@ public record ReleasedData(String commit, Algorithm consensus, String folder) {
     public static final int PEERS = 3;
 
     /** The released versions, oldest first. */
-    private static final List<String> COMMITS = List.of("9b902d5", "5cbbbc4", "31d7d29", "b5a95ff2", "eeaf1c72");
+    private static final List<String> COMMITS =
+            List.of("9b902d5", "5cbbbc4", "31d7d29", "b5a95ff2", "eeaf1c72", "7aff75e6");
 
     /** The commits of all released versions, which also name the records of their public interfaces. */
     public static Stream<String> commits() {

@@ -148,7 +148,9 @@ class RestoreBootstrapTest {
         "b5a95ff2, zab",
         "b5a95ff2, multi-paxos",
         "eeaf1c72, zab",
-        "eeaf1c72, multi-paxos"
+        "eeaf1c72, multi-paxos",
+        "7aff75e6, zab",
+        "7aff75e6, multi-paxos"
     })
     void aBackupOfAReleasedVersionRestores(String commit, String consensus) {
         try (LocalMachines machines = new LocalMachines(directory, consensus)) {

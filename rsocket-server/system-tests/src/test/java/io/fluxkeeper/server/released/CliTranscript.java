@@ -144,8 +144,9 @@ final class CliTranscript {
                 .replaceAll("(?<=^fluxkeeper )(\\d\\S+|\\(built from source\\))", "VERSION")
                 .replaceAll("(?m)(?<=^semanticsVersion {1,99})\\d+", "VERSION")
                 .replaceAll("(?<=\"semanticsVersion\",\"value\":)\\d+", "\"VERSION\"")
-                .replaceAll("(?<=\"time\":)\\d+(?=,\"limitedBy\")", "\"TIME\"")
-                .replaceAll("(?<=\"code\":\")[0-9a-f]{12}", "HASH")
+                .replaceAll("(?<=\"time\":)\\d+(?=,\"(limitedBy|endTime)\")", "\"TIME\"")
+                .replaceAll("(?<=\"endTime\":)\\d+", "\"TIME\"")
+                .replaceAll("(?<=\"code\":\"|--confirm )[0-9a-f]{12}", "HASH")
                 .replaceAll("(?<=-)\\d{23}\\b", "ZXID")
                 .lines()
                 .toList();

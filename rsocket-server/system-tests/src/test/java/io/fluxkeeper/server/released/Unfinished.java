@@ -51,7 +51,8 @@ public final class Unfinished {
             "queue",
             "tasks",
             "failures",
-            "past");
+            "past",
+            "versions");
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -68,6 +69,7 @@ public final class Unfinished {
     private static final String CONTAINER = "/unfinished/container";
     private static final String UNUSED = "/unfinished/unused";
     private static final String PAST = "/unfinished/past";
+    private static final String VERSIONED = "/unfinished/versioned";
 
     private Unfinished() {}
 
@@ -98,6 +100,12 @@ public final class Unfinished {
         failOnce(client, FAILING.attempts(1), "dead letter");
         failOnce(client, FAILING, "awaits its retry");
         leaveAnAccident(client);
+        client.createWithParents(VERSIONED + "/deleted", null).block(SOON);
+        Flux.range(0, 3)
+                .concatMap(i -> client.set(VERSIONED + "/deleted", null))
+                .blockLast(SOON);
+        client.create(VERSIONED + "/before", null).block(SOON);
+        client.delete(VERSIONED + "/deleted").block(SOON);
     }
 
     /** Leaves enough replaced versions to seal blocks of the undo log, including blobs, and a purged subtree. */
@@ -135,6 +143,15 @@ public final class Unfinished {
                         refused -> Mono.just(refused.code().name()))
                 .block(SOON);
         return restored + " restored, next " + next + ", secret " + secret;
+    }
+
+    /** Restores a deleted znode, and returns its version. */
+    private static int versions(FluxkeeperClient client) {
+        client.asOf(client.exists(VERSIONED + "/before").block(SOON).czxid())
+                .previewRevert(VERSIONED)
+                .flatMap(Revert::apply)
+                .block(SOON);
+        return client.exists(VERSIONED + "/deleted").block(SOON).version();
     }
 
     private static void failOnce(FluxkeeperClient client, SharedQueue<String> queue, String element) {
@@ -187,6 +204,7 @@ public final class Unfinished {
             case "tasks" -> tasks(client);
             case "failures" -> failures(client);
             case "past" -> past(client);
+            case "versions" -> versions(client);
             default -> throw new IllegalArgumentException(what);
         };
         return what + " " + result;
