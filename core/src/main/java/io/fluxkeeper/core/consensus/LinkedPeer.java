@@ -10,15 +10,18 @@ import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.consensus.membership.DuplicateIdGuard;
+import io.fluxkeeper.core.consensus.membership.Eligibility;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.InitialState;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.KnownGeneration;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.Supersession;
 import io.fluxkeeper.core.consensus.membership.UnsafeRecovery;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.consensus.membership.VoterTracker;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,6 +43,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     private final TreeMap<PeerId, Input.LinkUp> links = new TreeMap<>();
 
+    private final Algorithm algorithm;
     private final LeaderTimeout leaderTimeout;
     private final UnsafeRecovery recovery;
     private final DuplicateIdGuard duplicateIdGuard;
@@ -66,10 +70,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     private long membershipBatch = -1;
 
     /**
-     * Whether this peer has stopped serving to avoid a split brain. This happens if it is the only voter of its
-     * ensemble and another ensemble also lists it as a member.
+     * Why this peer has stopped serving to avoid a split brain; null if it has not. This happens if it is the only voter
+     * of its ensemble and another ensemble also lists it as a member.
      */
-    private boolean suspended;
+    private @Nullable String suspension;
 
     private Effects effects = NO_EFFECTS;
     private long now;
@@ -81,11 +85,13 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      * @param recoveryTimeoutTicks the ticks without a leader after which {@code --accept-loss} takes effect
      */
     protected LinkedPeer(
+            Algorithm algorithm,
             Ensemble ensemble,
             Bootstrap bootstrap,
             RecoveredLog recovered,
             int recoveryTimeoutTicks,
             LeaderTimeout leaderTimeout) {
+        this.algorithm = algorithm;
         this.leaderTimeout = leaderTimeout;
         this.ensemble = ensemble;
         this.bootstrap = bootstrap;
@@ -98,8 +104,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                 || !recovered.entries().isEmpty()
                 || !recovered.accepted().isEmpty();
         this.duplicateIdGuard = new DuplicateIdGuard(recoveryTimeoutTicks);
-        this.supersession = new Supersession(this, recoveryTimeoutTicks);
-        this.recovery = new UnsafeRecovery(this, recovered.acceptsLoss(), recoveryTimeoutTicks);
+        this.supersession = new Supersession(ensemble.self(), recoveryTimeoutTicks);
+        this.recovery = new UnsafeRecovery(ensemble.self(), recovered.acceptsLoss(), recoveryTimeoutTicks);
     }
 
     public final LeaderTimeout leaderTimeout() {
@@ -115,8 +121,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      */
     protected abstract long promiseFarAhead();
 
-    /** Whether that epoch or ballot may follow an unsafe recovery, and this peer has not synchronised with it or a later one. */
-    public abstract boolean hasMissed(long leadership);
+    /** See {@link KnownGeneration#firstMissed}. */
+    protected abstract long firstMissed();
 
     /** Leaves the current role and starts a leader election. */
     public abstract void startElection(String note);
@@ -237,45 +243,78 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     final void onDuplicateId(Input.DuplicateId duplicate) {
-        if (duplicateIdGuard.onReport(duplicate.by(), serves, now)) {
-            startElection(duplicate.why() + "; stop one of the two processes. Until then, this process does not vote");
-        }
-    }
-
-    public final boolean isSuperseded() {
-        return supersession.isConfirmed();
-    }
-
-    final void onExcluded(Input.Excluded excluded) {
-        if (supersession.onReport(excluded.by(), excluded.report(), serves)) {
+        if (duplicateIdGuard.onReport(duplicate.by(), duplicate.why(), serves, now)) {
             startElection("");
         }
     }
 
-    /** A message for the operator if this peer is no longer a member; otherwise empty. */
-    final String removedNote() {
-        if (ensemble.isSelfRemoved()) {
-            return supersession.removalNote();
+    final void onExcluded(Input.Excluded excluded) {
+        boolean wasSuperseded = isSuperseded();
+        Supersession.Rejection rejection = new Supersession.Rejection(
+                excluded.by(),
+                excluded.report().voters(),
+                excluded.report().membersAt(ensemble.addresses()),
+                linkTo(excluded.by()) != 0,
+                serves);
+        VoterSet successor = supersession.onRejection(rejection, generation(), now);
+        if (successor != null) {
+            voterTracker.onSuperseded(successor, this);
         }
-        return recovery.isAccepted() ? "" : supersession.note();
+        if (!wasSuperseded && isSuperseded()) {
+            startElection("");
+        }
     }
 
-    /** Whether this peer takes part in elections. */
-    public final boolean mayElect() {
-        return bootstrap.isVoter()
-                && !suspended
-                && !supersession.isActive()
-                && !duplicateIdGuard.isActive(now)
-                && voterTracker.isVoter(self());
+    private boolean isSuperseded() {
+        return supersession.state(generation(), now) == Supersession.State.ACTIVE;
+    }
+
+    protected final KnownGeneration generation() {
+        return new KnownGeneration(voterTracker.members(), voterTracker.supersededBy(), firstMissed());
+    }
+
+    /** Whether this peer may vote, lead and follow now. */
+    public final Eligibility eligibility() {
+        KnownGeneration generation = generation();
+        return Eligibility.of(new Eligibility.Facts(
+                algorithm,
+                bootstrap.membership(),
+                voterTracker.isVoter(self()),
+                ensemble.isSelfRemoved(),
+                recovery.isPending(ensemble.isIsolated(), now),
+                supersession.state(generation, now),
+                generation.lacksHistory(),
+                lacksBackup(),
+                suspension != null,
+                duplicateIdGuard.isActive(now)));
+    }
+
+    /** The message for the operator; empty if the bootstrap or the role has more to say about that rule. */
+    final String explain(Eligibility.Rule reason) {
+        return switch (reason) {
+            case REMOVED -> supersession.removalNote(voterTracker.members(), voterTracker.voterSetsInUse());
+            case RECOVERY_PENDING ->
+                "--accept-loss: if no leader is elected in time (30 s by default), the connected peer with the newest"
+                        + " data becomes the only voter";
+            case SUPERSEDED, LEFT_BEHIND -> supersession.note(generation());
+            case MISSED_RECOVERY ->
+                "the voters have changed while this peer was away. It keeps its data, and waits for a peer that took part in the change";
+            case LACKS_BACKUP ->
+                "waiting for a peer that has the restored backup. If no peer has the backup any more, stop"
+                        + " all peers, empty their data directories and restore again";
+            case CLAIMED -> Objects.requireNonNull(suspension);
+            case DUPLICATE_ID -> duplicateIdGuard.note();
+            case NO_ENSEMBLE, LEARNER, OBSERVER -> "";
+        };
     }
 
     /**
-     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Without
+     * Whether this peer lacks the backup that its ensemble was bootstrapped from. Without
      * this check, such a peer could win an election, because peers that bootstrap with an empty data directory vote
      * immediately and may form a majority. After the first membership change, this method returns false, because by
      * then a majority has the backup or the operator has accepted its loss.
      */
-    private boolean lacksInitialState() {
+    private boolean lacksBackup() {
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
         JointConfig members = voterTracker.members();
         return initial != null
@@ -284,25 +323,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                 && !voterTracker.isSoleVoter();
     }
 
-    /**
-     * Whether this peer has heard of its configuration, but lacks the history in which that was committed. Every true quorum has a peer
-     * with that history. Lost peers whose ids were given to new machines have none, although their ids can form a quorum.
-     */
-    public final boolean lacksGeneration() {
-        JointConfig members = voterTracker.members();
-        return members != null
-                && !members.committed().isForced()
-                && hasMissed(members.committed().leadership());
-    }
-
     /** Whether this peer has returned with data that gives it no vote, as it would after another machine has taken over its id. */
     final boolean mayBeReplaced() {
-        return startedWithData && (bootstrap.membership() == Membership.LEARNER || lacksGeneration());
-    }
-
-    /** Whether this peer's data allows it to lead. */
-    protected final boolean canLead() {
-        return !lacksInitialState() && !lacksGeneration();
+        return startedWithData
+                && (bootstrap.membership() == Membership.LEARNER || generation().lacksHistory());
     }
 
     /** Whether the peer is a voter or is about to become one. False for an observer. */
@@ -336,12 +360,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         membershipStatePeers.forEach(this::sendMembershipState);
     }
 
-    /** Whether this peer may follow {@code other}; null until {@code other} has sent its configuration. */
-    public final @Nullable Boolean mayLead(PeerId other) {
-        if (supersession.isActive()) {
-            return false;
-        }
-        return membershipStatePeers.contains(other) ? voterTracker.mayLead(other) : Boolean.TRUE;
+    /** See {@link VoterTracker#sharesGeneration}; true for a peer that sends no configuration. */
+    public final @Nullable Boolean sharesGeneration(PeerId other) {
+        return membershipStatePeers.contains(other) ? voterTracker.sharesGeneration(other) : Boolean.TRUE;
     }
 
     /** Whether every connected peer supports {@link MembershipState}, which membership changes require. */
@@ -353,7 +374,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         if (!bootstrap.holdsBackup()) { // a restored peer must not adopt the old ensemble's configuration
             voterTracker.received(from, state, bootstrap.isVoter(), serves, this);
             supersession.onMembershipState(from);
-            if (serves && lacksGeneration()) {
+            if (serves && generation().lacksHistory()) {
                 startElection("");
             }
         }
@@ -377,7 +398,21 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
             bootstrap.onWaitElapsed(this);
         }
         checkClaims();
-        recovery.advance(serves);
+        // The stored member list, which arrives after startup, may name peers that --ensemble does not.
+        boolean knowsMembers = now > 0 || !voterTracker.awaitsMemberList();
+        if (recovery.advance(survivors(), now) && knowsMembers && bootstrap.ensembleId() != 0 && !decidesAlone()) {
+            forceNewEnsemble();
+        }
+    }
+
+    private UnsafeRecovery.Survivors survivors() {
+        return new UnsafeRecovery.Survivors(serves, ensemble.isIsolated(), position(), voterTracker.peerStates());
+    }
+
+    private boolean decidesAlone() {
+        return bootstrap.isVoter()
+                && voterTracker.isSoleVoter()
+                && !generation().isSuperseded();
     }
 
     /**
@@ -393,9 +428,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
             }
         }
         boolean claimed = bootstrap.isVoter() && ensemble.foreign().isClaimed() && voterTracker.isSoleVoter();
-        if (claimed != suspended) {
-            suspended = claimed;
-            startElection(claimed ? ensemble.foreign().whySuspended() : "");
+        if (claimed != (suspension != null)) {
+            suspension = claimed ? ensemble.foreign().whySuspended() : null;
+            startElection("");
         }
     }
 
@@ -403,7 +438,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
      * Unsafe recovery ({@code --accept-loss}): makes this peer the only voter. Any committed writes that this peer does
      * not have are lost.
      */
-    public final void forceNewEnsemble() {
+    private void forceNewEnsemble() {
         voterTracker.forceNewEnsemble(promiseFarAhead(), this);
         bootstrap.forceVote(this);
         startElection(
@@ -412,19 +447,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                         + ". Remove or replace the lost peers with `fluxkeeper ensemble`; until then, this peer yields to them if they serve");
     }
 
+    /** Empty if the ensemble has continued without this peer, because the newest data is then elsewhere. */
     final String newestPeerNote() {
-        return supersession.isActive() || lacksGeneration() ? "" : recovery.newestPeerNote();
-    }
-
-    final String recoveryNote() {
-        String note = recovery.note();
-        if (note.isEmpty() && lacksGeneration()) {
-            return "the voters have changed while this peer was away. It keeps its data, and waits for a peer that took part in the change";
-        }
-        return note.isEmpty() && bootstrap.isVoter() && lacksInitialState()
-                ? "waiting for a peer that has the restored backup. If no peer has the backup any more, stop"
-                        + " all peers, empty their data directories and restore again"
-                : note;
+        return isSuperseded() || generation().lacksHistory() ? "" : recovery.newestPeerNote(survivors());
     }
 
     // ---- persisted membership state

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.health.HealthReport;
 import io.fluxkeeper.core.consensus.health.PeerHealth;
 import io.fluxkeeper.core.consensus.log.BroadcastLog;
 import io.fluxkeeper.core.consensus.membership.ContinuityCheck;
+import io.fluxkeeper.core.consensus.membership.Eligibility;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
@@ -281,10 +282,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     private String whyNotServing(R present) {
-        String gone = peer.removedNote();
-        String known = gone.isEmpty() ? present.whyNotServing() : gone;
-        String unsafeRecovery = peer.recoveryNote();
-        String cause = unsafeRecovery.isEmpty() ? peer.voterTracker.missingQuorumNote() : unsafeRecovery;
+        Eligibility eligibility = peer.eligibility();
+        String restriction = eligibility.reason() == null ? "" : peer.explain(eligibility.reason());
+        String known = eligibility.isExcluded() ? restriction : present.whyNotServing();
+        String cause = restriction.isEmpty() ? peer.voterTracker.missingQuorumNote() : restriction;
         String reason = !known.isEmpty() ? known : !cause.isEmpty() ? cause : note;
         return reason.isEmpty() ? peer.voterTracker.missingMembersNote() : reason;
     }

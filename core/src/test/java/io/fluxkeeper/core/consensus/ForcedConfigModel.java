@@ -190,7 +190,7 @@ record ForcedConfigModel(
                     new LogPosition(0, Zxid.ZERO),
                     false);
             electorate.received(from, greeting, peer.votes(), peer.serves() != null, this);
-            mayLead = Boolean.TRUE.equals(electorate.mayLead(from));
+            mayLead = Boolean.TRUE.equals(electorate.sharesGeneration(from));
         }
 
         @Override

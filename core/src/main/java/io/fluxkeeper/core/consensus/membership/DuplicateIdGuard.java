@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class DuplicateIdGuard {
     private final int timeoutTicks;
     private @Nullable PeerId reportedBy;
+    private String why = "";
     private long until;
 
     public DuplicateIdGuard(int timeoutTicks) {
@@ -19,12 +20,13 @@ public final class DuplicateIdGuard {
     }
 
     /** Handles a report that another process uses this peer's id. Returns whether this peer must leave its role. */
-    public boolean onReport(PeerId by, boolean serves, long now) {
+    public boolean onReport(PeerId by, String report, boolean serves, long now) {
         if (serves && now >= timeoutTicks) {
             return false;
         }
         boolean isNew = !isActive(now);
         reportedBy = by;
+        why = isNew ? report : why;
         until = now + timeoutTicks;
         return isNew;
     }
@@ -37,6 +39,11 @@ public final class DuplicateIdGuard {
         if (peer.equals(reportedBy)) {
             reportedBy = null;
         }
+    }
+
+    /** The message for the operator while the guard is active. */
+    public String note() {
+        return why + "; stop one of the two processes. Until then, this process does not vote";
     }
 
     public boolean isActive(long now) {

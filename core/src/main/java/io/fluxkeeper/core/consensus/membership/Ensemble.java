@@ -94,8 +94,8 @@ public final class Ensemble {
      * members because it may be a clone. A peer is treated as a clone if its {@code --ensemble} names only itself and
      * its address differs from the one in the member list.
      */
-    boolean isIsolated() {
-        return others().isEmpty() || startedWith.size() == 1 && !atListedAddress;
+    public boolean isIsolated() {
+        return peers.size() == 1 || startedWith.size() == 1 && !atListedAddress;
     }
 
     public ForeignContacts foreign() {

@@ -2,9 +2,13 @@ package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What a peer tells a caller of its own ensemble whose link it rejects.
@@ -19,10 +23,12 @@ public record MembershipReport(VoterSet voters, SortedMap<PeerId, Integer> addre
         return new MembershipReport(voters, addresses);
     }
 
-    /** Whether the reporting peer has that member at the same address, so that it is neither removed nor replaced. */
-    boolean agreesOn(PeerId member, Ensemble ours) {
-        String address = ours.addresses().get(member);
-        return address != null && Objects.equals(addresses.get(member), hash(address));
+    /** The members that the reporting peer has at these addresses, so that they are neither removed nor replaced. */
+    public Set<PeerId> membersAt(Map<PeerId, String> ours) {
+        return ours.entrySet().stream()
+                .filter(member -> Objects.equals(addresses.get(member.getKey()), hash(member.getValue())))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static int hash(String address) {

@@ -1,16 +1,26 @@
 package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.LinkedPeer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a peer from voting and following while it knows that the ensemble has continued without it. Otherwise a majority that
- * returns after an unsafe recovery would serve as a second ensemble. This ends when a link brings the peer a configuration that
- * is at least as new. Even then, the peer {@link LinkedPeer#lacksGeneration cannot lead} until it has followed the new generation.
+ * Tracks the rejections that tell a peer that the ensemble has continued without it. Without them, a majority that returns after an
+ * unsafe recovery would serve as a second ensemble.
  */
 public final class Supersession {
-    private final LinkedPeer peer;
+    /** How far a peer is behind the configurations that rejections have reported. */
+    public enum State {
+        NONE,
+        /** The ensemble has a newer configuration than any that this peer knows. */
+        ACTIVE,
+        /** A link has brought that configuration, but this peer still lacks its history. */
+        LEFT_BEHIND
+    }
+
+    private final PeerId self;
     private final int timeoutTicks;
 
     /** A forced configuration, which can be a mistake. It counts only while its peer keeps reporting it. */
@@ -24,34 +34,47 @@ public final class Supersession {
      */
     private @Nullable VoterSet reportedCommit;
 
-    public Supersession(LinkedPeer peer, int timeoutTicks) {
-        this.peer = peer;
+    /**
+     * A rejection, and the rejected peer's situation.
+     *
+     * @param linked whether the two peers have a link by now
+     * @param agreeing the members that both peers list at the same address
+     */
+    public record Rejection(PeerId from, VoterSet voters, Set<PeerId> agreeing, boolean linked, boolean serves) {}
+
+    public Supersession(PeerId self, int timeoutTicks) {
+        this.self = self;
         this.timeoutTicks = timeoutTicks;
     }
 
-    /** Returns whether the report has superseded this peer, which must then leave its role. */
-    public boolean onReport(PeerId from, MembershipReport theirs, boolean serves) {
-        VoterSet voters = theirs.voters();
+    /** Returns the configuration that the peer must record as its successor; null if there is none. */
+    public @Nullable VoterSet onRejection(Rejection rejection, KnownGeneration known, long now) {
+        VoterSet voters = rejection.voters();
         if (!voters.isForced()
-                && voters.peers().contains(from)
+                && voters.peers().contains(rejection.from())
                 && (reportedCommit == null || voters.isNewerThan(reportedCommit))) {
             reportedCommit = voters;
         }
-        if (peer.linkTo(from) != 0 || !isMissed(voters)) {
-            return false;
+        JointConfig members = known.members();
+        if (rejection.linked() || members == null || !known.isMissed(voters)) {
+            return null;
         }
-        boolean wasActive = isActive();
         if (!voters.isForced()) {
-            if (!theirs.agreesOn(peer.self(), peer.ensemble)) {
-                peer.voterTracker.onSuperseded(voters, peer);
-            }
-        } else if (!serves || !willLink(from, theirs)) {
-            // A peer that has just started waits for the link, or it could elect a leader first and overrule the
-            // recovery.
-            unconfirmed = voters;
-            reportedUntil = peer.now() + timeoutTicks;
+            return rejection.agreeing().contains(self) ? null : voters;
         }
-        return !wasActive && isActive();
+        // A peer that has just started waits for the link, or it could elect a leader first and overrule the recovery.
+        if (!rejection.serves() || !willLink(rejection, members.quorum())) {
+            unconfirmed = voters;
+            reportedUntil = now + timeoutTicks;
+        }
+        return null;
+    }
+
+    /** If a quorum still links with the peer of a forced configuration, {@link ForcedConfigResolver} decides. */
+    private boolean willLink(Rejection rejection, Quorum quorum) {
+        return rejection.agreeing().contains(self)
+                || quorum.isReachedWhere(id ->
+                        id.equals(rejection.from()) || rejection.agreeing().contains(id));
     }
 
     /** From now on, {@link ForcedConfigResolver} decides on that peer's forced configuration. */
@@ -61,77 +84,41 @@ public final class Supersession {
         }
     }
 
-    /** If a quorum still links with the peer of a forced configuration, {@link ForcedConfigResolver} decides. */
-    private boolean willLink(PeerId from, MembershipReport theirs) {
-        return theirs.agreesOn(peer.self(), peer.ensemble)
-                || peer.voterTracker
-                        .quorum()
-                        .isReachedWhere(id -> id.equals(from) || theirs.agreesOn(id, peer.ensemble));
-    }
-
-    /** Whether only a link or an unsafe recovery can end the supersession. */
-    public boolean isConfirmed() {
-        return isUnknown(peer.voterTracker.supersededBy());
-    }
-
-    public boolean isActive() {
-        return successor() != null;
-    }
-
-    private @Nullable VoterSet successor() {
-        VoterSet confirmed = peer.voterTracker.supersededBy();
-        if (isUnknown(confirmed)) {
-            return confirmed;
+    public State state(KnownGeneration known, long now) {
+        if (known.isSuperseded() || now < reportedUntil && known.isUnknown(unconfirmed)) {
+            return State.ACTIVE;
         }
-        return peer.now() < reportedUntil && isUnknown(unconfirmed) ? unconfirmed : null;
+        return known.isMissed(known.supersededBy()) ? State.LEFT_BEHIND : State.NONE;
     }
 
-    private boolean isMissed(VoterSet voters) {
-        return isUnknown(voters) || peer.lacksGeneration() && peer.hasMissed(voters.leadership());
+    /** The message for the operator of a peer whose state is not {@link State#NONE}. */
+    public String note(KnownGeneration known) {
+        boolean lasting = known.isMissed(known.supersededBy());
+        VoterSet voters = Objects.requireNonNull(lasting ? known.supersededBy() : unconfirmed);
+        return "the ensemble has continued without this peer, with the voters " + voters.peers()
+                + (voters.peers().contains(self) ? ", whose ids may belong to new machines" : "")
+                + ". This peer has stopped serving, and keeps its data, which may have writes that they lack. To continue with this data, stop those voters"
+                + (lasting ? " and start this peer once with --accept-loss" : "")
+                + ". Otherwise save it with `fluxkeeper backup --allow-stale`, and stop this peer";
     }
 
-    private boolean isUnknown(@Nullable VoterSet voters) {
-        JointConfig ours = peer.voterTracker.members();
-        return voters != null
-                && ours != null
-                && voters.isNewerThan(ours.committed())
-                && ours.proposed().stream().allMatch(voters::isNewerThan);
-    }
-
-    /** Tells the operator whether this peer, which the member list omits, can be stopped. {@code fluxkeeper ensemble} reads this text. */
-    public String removalNote() {
-        PeerId self = peer.self();
-        return mayStillVote()
+    /**
+     * Tells the operator whether this peer, which the member list omits, can be stopped. {@code fluxkeeper ensemble} reads this text.
+     *
+     * @param inUse see {@link VoterTracker#voterSetsInUse}
+     */
+    public String removalNote(@Nullable JointConfig members, List<VoterSet> inUse) {
+        return mayStillVote(members, inUse)
                 ? "peer " + self
                         + " is being removed, but a quorum may still need its vote: keep it running until `fluxkeeper ensemble` no longer lists it"
                 : "peer " + self + " is no longer a member: stop it, or add it again with `fluxkeeper ensemble " + self
                         + "=HOST:PEERPORT:CLIENTPORT`";
     }
 
-    private boolean mayStillVote() {
-        PeerId self = peer.self();
-        JointConfig known = peer.voterTracker.members();
-        if (known == null) {
-            return peer.voterTracker.isVoter(self);
+    private boolean mayStillVote(@Nullable JointConfig members, List<VoterSet> inUse) {
+        if (members != null && reportedCommit != null && !members.committed().isNewerThan(reportedCommit)) {
+            return members.commit(reportedCommit).quorum().voters().contains(self);
         }
-        if (reportedCommit != null && !known.committed().isNewerThan(reportedCommit)) {
-            return known.commit(reportedCommit).quorum().voters().contains(self);
-        }
-        return peer.voterTracker.voterSetsInUse().stream()
-                .anyMatch(set -> set.peers().contains(self));
-    }
-
-    /** A message for the operator; empty unless this peer is superseded. */
-    public String note() {
-        VoterSet recorded = peer.voterTracker.supersededBy();
-        boolean lasting = recorded != null && isMissed(recorded);
-        VoterSet voters = lasting ? recorded : successor();
-        return voters == null
-                ? ""
-                : "the ensemble has continued without this peer, with the voters " + voters.peers()
-                        + (voters.peers().contains(peer.self()) ? ", whose ids may belong to new machines" : "")
-                        + ". This peer has stopped serving, and keeps its data, which may have writes that they lack. To continue with this data, stop those voters"
-                        + (lasting ? " and start this peer once with --accept-loss" : "")
-                        + ". Otherwise save it with `fluxkeeper backup --allow-stale`, and stop this peer";
+        return inUse.stream().anyMatch(set -> set.peers().contains(self));
     }
 }

@@ -2,7 +2,6 @@ package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.Map;
 
@@ -13,18 +12,27 @@ import java.util.Map;
  * Recovery never starts while a connected peer is serving.
  */
 public final class UnsafeRecovery {
-    private final LinkedPeer peer;
+    private final PeerId self;
     private final int timeoutTicks;
     private boolean accepted;
     private long leaderSeenAt;
+
+    /**
+     * This peer and the connected ones.
+     *
+     * @param isolated whether this peer has no other peer to contact
+     * @param others the latest state of each connected peer
+     */
+    public record Survivors(
+            boolean serves, boolean isolated, LogPosition position, Map<PeerId, MembershipState> others) {}
 
     /**
      * Creates the unsafe recovery state for this boot.
      *
      * @param accepted whether {@code --accept-loss} is in effect at this peer
      */
-    public UnsafeRecovery(LinkedPeer peer, boolean accepted, int timeoutTicks) {
-        this.peer = peer;
+    public UnsafeRecovery(PeerId self, boolean accepted, int timeoutTicks) {
+        this.self = self;
         this.accepted = accepted;
         this.timeoutTicks = timeoutTicks;
     }
@@ -41,58 +49,47 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * Runs unsafe recovery if it was requested and its timeout has expired. Call at startup and on every tick. The
-     * timeout restarts whenever this peer or a connected one is serving.
-     *
-     * @param serving whether this peer is serving
+     * Returns whether this peer is the one to force a configuration now. Call at startup and on every tick. The timeout
+     * restarts whenever this peer or a connected one is serving.
      */
-    public void advance(boolean serving) {
-        if (serving || peer.voterTracker.peerStates().values().stream().anyMatch(MembershipState::serves)) {
-            leaderSeenAt = peer.now();
-            return;
-        }
-        if (peer.voterTracker.awaitsMemberList() && peer.now() == 0) {
-            return; // wait for the stored member list, which may name peers that --ensemble does not
-        }
-        boolean alone = peer.ensemble.isIsolated();
-        boolean waited = alone || peer.now() - leaderSeenAt >= timeoutTicks;
-        if (waited && isRequested() && hasNewestData() && !isAlreadySoleVoter()) {
-            peer.forceNewEnsemble();
-        }
-    }
-
-    private boolean isRequested() {
-        return accepted || peer.voterTracker.peerStates().values().stream().anyMatch(MembershipState::acceptsLoss);
-    }
-
-    private boolean isAlreadySoleVoter() {
-        return peer.bootstrap.isVoter() && peer.voterTracker.isSoleVoter() && !peer.isSuperseded();
-    }
-
-    private boolean hasNewestData() {
-        if (peer.bootstrap.ensembleId() == 0) {
+    public boolean advance(Survivors survivors, long now) {
+        if (survivors.serves() || survivors.others().values().stream().anyMatch(MembershipState::serves)) {
+            leaderSeenAt = now;
             return false;
         }
-        boolean isEmpty = peer.position().last().value() == 0;
-        return (!isEmpty || peer.ensemble.isIsolated()) && newest().peer().equals(peer.self());
+        boolean waited = survivors.isolated() || now - leaderSeenAt >= timeoutTicks;
+        return waited && isRequested(survivors) && hasNewestData(survivors);
+    }
+
+    /** Whether this peer's {@code --accept-loss} is waiting for its timeout. */
+    public boolean isPending(boolean isolated, long now) {
+        return accepted && !isolated && now < leaderSeenAt + timeoutTicks;
+    }
+
+    private boolean isRequested(Survivors survivors) {
+        return accepted || survivors.others().values().stream().anyMatch(MembershipState::acceptsLoss);
+    }
+
+    private boolean hasNewestData(Survivors survivors) {
+        boolean isEmpty = survivors.position().last().value() == 0;
+        return (!isEmpty || survivors.isolated()) && newest(survivors).peer().equals(self);
     }
 
     /**
      * Returns a clause to append to a message for the operator. The clause names the peer whose data would survive an
      * unsafe recovery. Empty if neither this peer nor a connected peer has data.
      */
-    public String newestPeerNote() {
-        Holder best = newest();
+    public String newestPeerNote(Survivors survivors) {
+        Holder best = newest(survivors);
         Zxid last = best.position().last();
         return last.value() == 0
                 ? ""
                 : ". The newest data is currently on peer " + best.peer() + ", which has changes up to " + last;
     }
 
-    private Holder newest() {
-        Holder best = new Holder(peer.self(), peer.position());
-        for (Map.Entry<PeerId, MembershipState> other :
-                peer.voterTracker.peerStates().entrySet()) {
+    private Holder newest(Survivors survivors) {
+        Holder best = new Holder(self, survivors.position());
+        for (Map.Entry<PeerId, MembershipState> other : survivors.others().entrySet()) {
             Holder next = new Holder(other.getKey(), other.getValue().position());
             best = next.isPreferredTo(best) ? next : best;
         }
@@ -105,17 +102,5 @@ public final class UnsafeRecovery {
             int compared = position.compareTo(other.position);
             return compared > 0 || compared == 0 && peer.compareTo(other.peer) < 0;
         }
-    }
-
-    /**
-     * Returns a message for the operator while {@code --accept-loss} is waiting for its timeout; otherwise an empty
-     * string.
-     */
-    public String note() {
-        boolean waits = accepted && !peer.ensemble.isIsolated() && peer.now() < leaderSeenAt + timeoutTicks;
-        return waits
-                ? "--accept-loss: if no leader is elected in time (30 s by default), the connected peer with the newest"
-                        + " data becomes the only voter"
-                : "";
     }
 }

@@ -2,10 +2,11 @@ package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.log.LogPosition;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -112,11 +113,11 @@ public final class VoterTracker {
     }
 
     /**
-     * Whether this peer may follow the given peer. Returns false if the two peers have different committed
+     * Whether this peer may follow the given peer or copy its log. Returns false if the two peers have different committed
      * configurations and at least one of those was forced by unsafe recovery. Returns null until the given peer has
      * sent its configuration.
      */
-    public @Nullable Boolean mayLead(PeerId peer) {
+    public @Nullable Boolean sharesGeneration(PeerId peer) {
         MembershipState peerState = received.get(peer);
         if (peerState == null) {
             return null;
@@ -170,7 +171,7 @@ public final class VoterTracker {
      * Whether the tree has a member list that consensus has not received yet. The replica passes the list on after
      * startup.
      */
-    boolean awaitsMemberList() {
+    public boolean awaitsMemberList() {
         return persisted.hasMemberList() && !ensemble.hasMemberList();
     }
 
@@ -180,8 +181,8 @@ public final class VoterTracker {
     }
 
     /** The latest {@link MembershipState} from each connected peer. */
-    SortedMap<PeerId, MembershipState> peerStates() {
-        return received;
+    public Map<PeerId, MembershipState> peerStates() {
+        return Collections.unmodifiableMap(received);
     }
 
     /**
@@ -260,7 +261,7 @@ public final class VoterTracker {
     }
 
     /** See {@link PersistedMembership#supersededBy}. */
-    @Nullable VoterSet supersededBy() {
+    public @Nullable VoterSet supersededBy() {
         return persisted.supersededBy();
     }
 
@@ -273,7 +274,7 @@ public final class VoterTracker {
                 members == null ? 0 : members.committed().leadership());
     }
 
-    void onSuperseded(VoterSet successor, Callbacks callbacks) {
+    public void onSuperseded(VoterSet successor, Callbacks callbacks) {
         VoterSet known = supersededBy();
         if (known == null || successor.isNewerThan(known)) {
             change(persisted.withSupersededBy(successor), callbacks);

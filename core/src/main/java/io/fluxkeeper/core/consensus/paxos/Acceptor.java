@@ -29,7 +29,7 @@ final class Acceptor {
     boolean promise(PeerId from, PaxosMessage.Prepare prepare, boolean hearsLeader) {
         Ballot ballot = prepare.ballot();
         peer.saw(ballot);
-        if (!peer.mayPromise() || !ballot.isOf(from)) {
+        if (!peer.eligibility().mayVote() || !ballot.isOf(from)) {
             return false;
         }
         if (rejectIfLower(from, ballot)) {

@@ -25,6 +25,11 @@ public record Ballot(long number) implements Comparable<Ballot> {
         return new Ballot(round << PROPOSER_BITS | proposer.value());
     }
 
+    /** A bound below every proposer's ballot of that round. */
+    static Ballot firstOf(long round) {
+        return new Ballot(round << PROPOSER_BITS);
+    }
+
     long round() {
         return number >>> PROPOSER_BITS;
     }

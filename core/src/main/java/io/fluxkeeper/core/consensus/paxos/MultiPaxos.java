@@ -3,7 +3,6 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.RolePeer;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
@@ -110,18 +109,14 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
      * as high as this peer's promise.
      */
     private void heartbeat(PeerId from, PaxosMessage.Heartbeat heartbeat) {
-        Boolean mayLead = peer.mayLead(from);
-        if (mayLead == null) {
+        Boolean sharesGeneration = peer.sharesGeneration(from);
+        if (sharesGeneration == null) {
             deferredHeartbeats.put(from, heartbeat);
             return;
         }
         Ballot ballot = heartbeat.ballot();
         peer.saw(ballot);
-        if (!mayLead) {
-            return;
-        }
-        Membership membership = peer.bootstrap.membership();
-        if (!ballot.isOf(from) || membership == Membership.NONE || membership == Membership.FOUNDING) {
+        if (!sharesGeneration || !ballot.isOf(from) || !peer.eligibility().mayFollow()) {
             return;
         }
         if (acceptor.rejectIfLower(from, ballot)) {

@@ -73,7 +73,7 @@ final class PaxosLooking implements PaxosRole {
     private void startPreVote() {
         preVoteAt = peer.now() + peer.longTimeout();
         // A pre-vote that cannot succeed would only make the peers that grant it postpone their own.
-        if (!peer.mayPromise() || !peer.reachesQuorum()) {
+        if (!peer.eligibility().mayVote() || !peer.reachesQuorum()) {
             return;
         }
         probe = peer.nextProbe();
@@ -98,7 +98,7 @@ final class PaxosLooking implements PaxosRole {
      * peer cannot lead for lack of connections, that is the only way to a leader.
      */
     private boolean grants(PaxosMessage.Probe theirs) {
-        return peer.mayPromise() && (!peer.log.decided().isAfter(theirs.last()) || !peer.reachesQuorum());
+        return peer.eligibility().mayVote() && (!peer.log.decided().isAfter(theirs.last()) || !peer.reachesQuorum());
     }
 
     @Override

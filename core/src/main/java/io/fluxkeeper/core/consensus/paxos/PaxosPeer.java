@@ -2,6 +2,7 @@ package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.health.LeaderTimeout;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
@@ -67,6 +68,7 @@ final class PaxosPeer extends LinkedPeer {
             Bootstrap bootstrap,
             RandomGenerator random) {
         super(
+                Algorithm.MULTI_PAXOS,
                 ensemble,
                 bootstrap,
                 recovered,
@@ -110,16 +112,16 @@ final class PaxosPeer extends LinkedPeer {
 
     @Override
     public LogPosition position() {
-        return new LogPosition(lacksGeneration() ? -1 : 0, log.contiguousLast());
+        return new LogPosition(generation().lacksHistory() ? -1 : 0, log.contiguousLast());
     }
 
     @Override
-    public boolean hasMissed(long leadership) {
+    protected long firstMissed() {
         long synced = voterTracker.syncedBallot(); // earlier releases record none
         Ballot own = new Ballot(synced == 0 ? promised() : Math.max(synced, log.lastAcceptedBallot()));
-        long round = new Ballot(leadership).round();
         // Half of the gap allows for the elections that the abandoned history has had since.
-        return round >= RECOVERY_ROUND_GAP && round - own.round() >= RECOVERY_ROUND_GAP / 2;
+        return Ballot.firstOf(Math.max(RECOVERY_ROUND_GAP, own.round() + RECOVERY_ROUND_GAP / 2))
+                .number();
     }
 
     /** Without a synced ballot, the next promise would hide a missed recovery. The lowest ballot voids no vote. */
@@ -128,14 +130,9 @@ final class PaxosPeer extends LinkedPeer {
         if (voterTracker.syncedBallot() == 0
                 && promised() > 0
                 && members != null
-                && hasMissed(members.committed().leadership())) {
+                && members.committed().leadership() >= firstMissed()) {
             voterTracker.onSynced(1, this);
         }
-    }
-
-    /** A candidate copies the longest decided log among its promises, which must not be that of an abandoned history. */
-    boolean mayPromise() {
-        return mayElect() && !lacksGeneration();
     }
 
     @Override
@@ -209,7 +206,7 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     void propose(boolean takeOver) {
-        if (canLead()) {
+        if (eligibility().mayLead()) {
             roleChange().propose(takeOver);
         }
     }

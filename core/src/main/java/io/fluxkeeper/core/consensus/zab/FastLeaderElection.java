@@ -3,7 +3,6 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
 import java.util.Collections;
@@ -114,7 +113,7 @@ final class FastLeaderElection implements ZabRole {
         peer.round++;
         firstChoice = first;
         votes.clear();
-        electing = peer.mayElect();
+        electing = peer.eligibility().mayVote();
         vote = firstVote();
         roundSince = peer.now();
         quorumSince = -1;
@@ -228,7 +227,7 @@ final class FastLeaderElection implements ZabRole {
 
     /** False if an unsafe recovery has separated the other peer's history from this one's. */
     private boolean sharesConfiguration(PeerId other) {
-        return Boolean.TRUE.equals(peer.mayLead(other));
+        return Boolean.TRUE.equals(peer.sharesGeneration(other));
     }
 
     private void adoptRound(long round, Candidate candidate) {
@@ -312,7 +311,7 @@ final class FastLeaderElection implements ZabRole {
      */
     private boolean joinExistingLeader(Vote theirs) {
         Candidate candidate = theirs.candidate();
-        if (candidate == null || !mayFollow()) {
+        if (candidate == null || !peer.eligibility().mayFollow()) {
             return false;
         }
         PeerId leader = candidate.id();
@@ -326,7 +325,7 @@ final class FastLeaderElection implements ZabRole {
                 agreeing.add(id);
             }
         });
-        if (peer.mayElect()) {
+        if (peer.eligibility().mayVote()) {
             agreeing.add(peer.self());
         }
         // The other peers that elected this peer's candidate need not be connected to this peer.
@@ -349,7 +348,7 @@ final class FastLeaderElection implements ZabRole {
                 .filter(each -> each.getValue().role() == Role.LEADING && sharesConfiguration(each.getKey()))
                 .max(Comparator.comparingLong(each -> each.getValue().round()))
                 .orElse(null);
-        if (claim == null || !mayFollow()) {
+        if (claim == null || !peer.eligibility().mayFollow()) {
             claimedSince = -1;
         } else if (claimedSince < 0) {
             claimedSince = peer.now();
@@ -365,10 +364,6 @@ final class FastLeaderElection implements ZabRole {
         // then tell that the leader has stepped down.
         peer.round = leaderVote.round();
         peer.follow(leader);
-    }
-
-    private boolean mayFollow() {
-        return peer.bootstrap.isVoter() || peer.bootstrap.membership() == Membership.LEARNER;
     }
 
     @Override
@@ -395,7 +390,7 @@ final class FastLeaderElection implements ZabRole {
 
     @Override
     public void onMembershipStatus(PeerId from) {
-        if (!electing && peer.mayElect()) {
+        if (!electing && peer.eligibility().mayVote()) {
             startRound(peer.self());
         } else {
             reconsider();

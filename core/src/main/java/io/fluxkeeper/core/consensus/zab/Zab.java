@@ -70,7 +70,7 @@ public final class Zab extends RolePeer<ZabRole> {
 
     @Override
     protected boolean rulesOutMissedRecovery(long leadership) {
-        return !peer.hasMissed(leadership);
+        return leadership < peer.firstMissed();
     }
 
     @Override

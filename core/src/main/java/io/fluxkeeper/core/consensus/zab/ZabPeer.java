@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.PeerMessage;
@@ -82,6 +83,7 @@ final class ZabPeer extends LinkedPeer {
             SortedSet<PeerId> founders,
             long freshEnsembleId) {
         super(
+                Algorithm.ZAB,
                 ensemble,
                 new Bootstrap(ensemble, founders, recovered.membership(), recovered.ensembleId(), freshEnsembleId),
                 recovered,
@@ -159,8 +161,8 @@ final class ZabPeer extends LinkedPeer {
     }
 
     @Override
-    public boolean hasMissed(long leadership) {
-        return leadership >= RECOVERY_EPOCH_GAP && leadership > log.currentEpoch();
+    protected long firstMissed() {
+        return Math.max(RECOVERY_EPOCH_GAP, log.currentEpoch() + 1);
     }
 
     @Override
@@ -194,7 +196,7 @@ final class ZabPeer extends LinkedPeer {
     }
 
     void lead() {
-        if (canLead()) {
+        if (eligibility().mayLead()) {
             roleChange().lead();
         }
     }

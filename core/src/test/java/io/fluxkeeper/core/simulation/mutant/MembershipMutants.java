@@ -87,9 +87,9 @@ final class MembershipMutants {
             Mutant.of(
                             "a peer whose vote counts for nothing stands for election",
                             "only voters lead",
-                            "consensus/LinkedPeer",
-                            " && voterTracker.isVoter(self())",
-                            "")
+                            "consensus/membership/Eligibility",
+                            "!facts.inConfiguration()",
+                            "false")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "majorities are those of --ensemble",

@@ -102,8 +102,8 @@ public final class PaxosMutants {
                     .and(PROPOSER, "Invariant.check(!decidedMax.isAfter(decided)", "Invariant.check(true")
                     .and(
                             "consensus/paxos/PaxosLooking",
-                            "peer.mayPromise() && (!peer.log.decided().isAfter(theirs.last()) || !peer.reachesQuorum())",
-                            "peer.mayElect()"),
+                            "peer.eligibility().mayVote() && (!peer.log.decided().isAfter(theirs.last()) || !peer.reachesQuorum())",
+                            "peer.eligibility().mayVote()"),
             Mutant.of(
                             "a ballot used again after a restart",
                             "accepted as promised, one leader an epoch, " + DISAGREEMENT,
