@@ -1,7 +1,5 @@
 package io.fluxkeeper.core.consensus;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
@@ -20,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +49,9 @@ public class BroadcastCluster {
 
     /** The semantics version that peers announce to each other. */
     public int version = SemanticsVersion.FOUNDING;
+
+    /** Whether all peers must deliver one history. An unsafe recovery ends that promise. */
+    public boolean hasOneHistory = true;
 
     private int startBits;
 
@@ -247,8 +249,9 @@ public class BroadcastCluster {
         }
         Link link = new Link(pair, ++linkNumber);
         links.put(pair, link);
-        host(pair.low).handle(new Input.LinkUp(pair.high, link.number, version, greets));
-        host(pair.high).handle(new Input.LinkUp(pair.low, link.number, version, greets));
+        int shared = Math.min(version, Math.min(host(pair.low).versionMax, host(pair.high).versionMax));
+        host(pair.low).handle(new Input.LinkUp(pair.high, link.number, shared, greets));
+        host(pair.high).handle(new Input.LinkUp(pair.low, link.number, shared, greets));
     }
 
     public void cut(BroadcastHost a, BroadcastHost b) {
@@ -326,6 +329,20 @@ public class BroadcastCluster {
         throw new AssertionError("does not settle: " + hosts());
     }
 
+    /** Takes one step of settling, chosen at random. The step may find nothing to do. */
+    public void stir(RandomGenerator random) {
+        List<Link> open = links();
+        if (open.isEmpty() || random.nextInt(4) == 0) {
+            BroadcastHost host = host(ids.get(random.nextInt(ids.size())));
+            host.persistOne();
+            host.transferOne();
+        } else {
+            Link link = open.get(random.nextInt(open.size()));
+            link.deliverUnlessSilent(
+                    random.nextBoolean() ? link.pair.low : link.pair.high, LANES.get(random.nextInt(LANES.size())));
+        }
+    }
+
     private boolean settleOnce() {
         boolean moved = false;
         for (BroadcastHost host : hosts()) {
@@ -343,9 +360,13 @@ public class BroadcastCluster {
 
     /** Ticks every peer whose clock runs, reconnects broken links and settles. */
     public void tick() {
+        tickWithoutSettling();
+        settle();
+    }
+
+    public void tickWithoutSettling() {
         hosts().stream().filter(host -> !host.clockHeld).forEach(host -> host.handle(new Input.Tick()));
         connectAll();
-        settle();
     }
 
     public void ticks(int count) {
@@ -385,6 +406,9 @@ public class BroadcastCluster {
 
     /** Checks that the n-th delivery is the same on every peer. */
     public void delivered(BroadcastHost host, int index, ReplicatedEntry entry) {
+        if (!hasOneHistory) {
+            return;
+        }
         if (index == canonical.size()) {
             canonical.add(entry);
         }
@@ -397,9 +421,9 @@ public class BroadcastCluster {
 
     public void leads(BroadcastHost host, long epoch) {
         PeerId before = establishedLeaders.putIfAbsent(epoch, host.id());
-        assertThat(before == null ? host.id() : before)
-                .as("established leader of epoch %d", epoch)
-                .isEqualTo(host.id());
+        if (hasOneHistory && before != null && !before.equals(host.id())) {
+            throw new AssertionError("peers " + before + " and " + host.id() + " both led epoch " + epoch);
+        }
     }
 
     /** Whether every peer has delivered every entry that any peer has. */

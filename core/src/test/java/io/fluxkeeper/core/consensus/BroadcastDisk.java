@@ -46,7 +46,7 @@ public final class BroadcastDisk {
     private final AcceptedTail accepted = new AcceptedTail();
     private PersistedMembership memory = PersistedMembership.NONE;
     /** Whether the next start uses --accept-loss. */
-    boolean acceptsLoss;
+    public boolean acceptsLoss;
 
     private boolean counts;
     private Zxid committed = Zxid.ZERO;
@@ -201,7 +201,7 @@ public final class BroadcastDisk {
     }
 
     /** As if a release before 0.6.0 had written the disk. */
-    void forgetSyncedBallot() {
+    public void forgetSyncedBallot() {
         memory = memory.withSyncedBallot(0);
     }
 

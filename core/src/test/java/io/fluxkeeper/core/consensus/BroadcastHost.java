@@ -44,6 +44,9 @@ public final class BroadcastHost implements Effects {
     /** While set, every snapshot fetch fails. */
     public boolean fetchesFail;
 
+    /** The highest semantics version that this peer's release knows. It limits each of the peer's later links. */
+    public int versionMax = Integer.MAX_VALUE;
+
     /** The result that the host reports when it compares a fetched snapshot with its own state. */
     public Lineage lineage = Lineage.GOES_ON;
     /** All effects emitted since the trace was last cleared. */
@@ -344,9 +347,17 @@ public final class BroadcastHost implements Effects {
             String file = "state-" + ++files;
             disk.writeFile(file, offered);
             handle(new Input.SnapshotFetched(
-                    fetch.transfer(), file, offered.zxid(), offered.chain(), offered.digest(), lineage));
+                    fetch.transfer(), file, offered.zxid(), offered.chain(), offered.digest(), lineageOf(offered)));
         }
         return true;
+    }
+
+    private Lineage lineageOf(BroadcastDisk.State offered) {
+        int last = applied.size() - 1;
+        boolean continues = last < 0
+                || last < offered.applied().size()
+                        && offered.applied().get(last).chain() == appliedChain;
+        return cluster.hasOneHistory || continues ? lineage : Lineage.LACKS_CHANGES;
     }
 
     @Override

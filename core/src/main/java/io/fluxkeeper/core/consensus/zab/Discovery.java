@@ -83,36 +83,48 @@ final class Discovery {
         peer.send(follower.id(), new ZabMessage.LeaderInfo(leading.sessionOf(follower)));
     }
 
-    /**
-     * Handles an ACKEPOCH. The leader never fetches a follower's log; it steps down if a follower's log is newer.
-     * Because of this check, safety does not depend on the leader election.
-     */
+    /** Handles an ACKEPOCH. */
     void epochAcked(ZabFollower follower) {
         if (!follower.isVoter()) {
             return;
         }
-        if (!follower.epochCounts) {
+        if (follower.epochCounts) {
+            decideWhenQuorum();
+        } else {
             restartIfStuck();
-            return;
         }
-        int byEpoch = Long.compare(follower.currentEpoch, peer.log.currentEpoch());
-        if (byEpoch > 0 || (byEpoch == 0 && follower.last.isAfter(peer.log.last()))) {
-            peer.startElection(
-                    "follower " + follower.id() + " is ahead of the leader: its last zxid is " + follower.last
-                            + " and its current epoch is "
-                            + follower.currentEpoch);
-            return;
-        }
-        decideWhenQuorum();
     }
 
+    /**
+     * The leader never fetches a follower's log; it steps down if a voter's log is newer. Because of this check, safety
+     * does not depend on the leader election. An observer's log decides nothing, since no election could prefer it.
+     */
     void decideWhenQuorum() {
-        if (done || epoch == 0 || !peer.log.isDurable(promiseBatch)) {
+        if (done || epoch == 0) {
             return;
         }
-        if (leading.isQuorum(follower -> follower.epochCounts && follower.phase != Phase.JOINED)) {
+        for (ZabFollower follower : leading.followers()) {
+            if (hasPromised(follower)
+                    && follower.isVoter()
+                    && peer.voterTracker.isVoter(follower.id())
+                    && isAhead(follower)) {
+                peer.startElection("follower " + follower.id() + " is ahead of the leader: its last zxid is "
+                        + follower.last + " and its current epoch is " + follower.currentEpoch);
+                return;
+            }
+        }
+        if (peer.log.isDurable(promiseBatch) && leading.isQuorum(Discovery::hasPromised)) {
             done = true;
             leading.discovered();
         }
+    }
+
+    private static boolean hasPromised(ZabFollower follower) {
+        return follower.epochCounts && follower.phase != Phase.JOINED;
+    }
+
+    private boolean isAhead(ZabFollower follower) {
+        int byEpoch = Long.compare(follower.currentEpoch, peer.log.currentEpoch());
+        return byEpoch > 0 || (byEpoch == 0 && follower.last.isAfter(peer.log.last()));
     }
 }

@@ -274,7 +274,9 @@ final class FastLeaderElection implements ZabRole {
             return;
         }
         if (mine.id().equals(peer.self())) {
-            peer.lead();
+            if (peer.backoff.allowsLeading(peer.now(), catchUp.isCopying())) {
+                peer.lead();
+            }
         } else if (peer.linkTo(mine.id()) != 0) {
             peer.follow(mine.id());
         }

@@ -35,6 +35,10 @@ final class LogCatchUp {
         return note;
     }
 
+    boolean isCopying() {
+        return copy != null;
+    }
+
     void onOffer(PeerId from, ZabMessage.LogOffer offer) {
         if (copy != null || peer.now() < backoffUntil || !isNewer(offer.currentEpoch(), offer.last())) {
             return;

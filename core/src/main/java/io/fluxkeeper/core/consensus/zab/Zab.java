@@ -64,6 +64,13 @@ public final class Zab extends RolePeer<ZabRole> {
     }
 
     @Override
+    protected void onBatchEnd() {
+        if (current().isServing()) {
+            peer.backoff.onServing();
+        }
+    }
+
+    @Override
     protected long epoch() {
         return peer.log.currentEpoch();
     }

@@ -67,6 +67,14 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole, Synch
         }
     }
 
+    @Override
+    public void leave() {
+        super.leave();
+        if (!isServing()) {
+            peer.backoff.onFailure(peer.now());
+        }
+    }
+
     // ---- callbacks from the phases
 
     @Override

@@ -34,6 +34,7 @@ final class ZabPeer extends LinkedPeer {
     final ZabTiming timing;
     final ZabLimits limits;
     final ZabLog log;
+    final ElectionBackoff backoff;
     private @Nullable RoleChange roleChange;
 
     /** The current election round, like ZooKeeper's logicalClock. */
@@ -91,6 +92,7 @@ final class ZabPeer extends LinkedPeer {
                 new LeaderTimeout(timing.pingTicks(), timing.syncTicksMin(), timing.syncTicks()));
         this.timing = timing;
         this.limits = limits;
+        backoff = new ElectionBackoff(timing.initTicks() / 2); // its followers wait for initTicks
         epochsSkipped = (int) (freshEnsembleId >>> RANDOM_BITS_AT & EPOCHS_SKIPPED_MAX);
         log = new ZabLog(recovered, limits, NO_EFFECTS);
         epochSeen = recovered.acceptedEpoch();

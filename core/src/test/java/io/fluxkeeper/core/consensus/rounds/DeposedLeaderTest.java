@@ -66,7 +66,7 @@ class DeposedLeaderTest {
     @MethodSource("changes")
     void aSuccessorCommitsTheDeposedLeadersOwnProposal(Algorithm algorithm, String voters) {
         start(algorithm);
-        peers.forEach(host -> ObservedEnsemble.storeMemberList(host, ids(voters)));
+        peers.forEach(host -> ObservedEnsemble.storeMemberList(cluster, host, ids(voters)));
         cluster.settle();
         cluster.silent = (from, to) -> from.equals(peer('l').id()) && ids("fg").contains(to);
         cluster.tick();
@@ -84,7 +84,7 @@ class DeposedLeaderTest {
 
     /** The observers reach only the leader and each other, so they take no part in the next election. */
     private void start(Algorithm algorithm) {
-        cluster = ObservedEnsemble.serving(algorithm, 3, 1);
+        cluster = ObservedEnsemble.serving(algorithm, NAMES.length(), 3, 1);
         peers = ObservedEnsemble.byRole(cluster);
         cluster.isolate(peer('m'), ids("fg")::contains);
         cluster.isolate(peer('n'), ids("fg")::contains);
@@ -104,7 +104,7 @@ class DeposedLeaderTest {
         List<BroadcastHost> others = peers.subList(1, peers.size());
         others.forEach(host -> others.forEach(other -> cluster.heal(host, other)));
         cluster.commit("y");
-        others.forEach(host -> ObservedEnsemble.storeMemberList(host, ids(voters)));
+        others.forEach(host -> ObservedEnsemble.storeMemberList(cluster, host, ids(voters)));
         cluster.runUntil(
                 "the voters have changed",
                 () -> others.stream().allMatch(host -> ObservedEnsemble.hasCommitted(host, ids(voters))));

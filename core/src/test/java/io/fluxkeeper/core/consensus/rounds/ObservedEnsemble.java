@@ -18,15 +18,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Sets up five peers, of which those that are not voters are observers. */
+/** Sets up an ensemble in which every peer that is not a voter is an observer. */
 final class ObservedEnsemble {
-    static final int PEERS = 5;
-
     private ObservedEnsemble() {}
 
     /** Returns an ensemble in which all peers serve, and the first {@code voters} peers vote. */
-    static BroadcastCluster serving(Algorithm algorithm, int voters, long seed) {
-        BroadcastCluster cluster = algorithm == Algorithm.ZAB ? new ZabCluster(PEERS) : new PaxosCluster(PEERS, seed);
+    static BroadcastCluster serving(Algorithm algorithm, int peers, int voters, long seed) {
+        BroadcastCluster cluster = algorithm == Algorithm.ZAB ? new ZabCluster(peers) : new PaxosCluster(peers, seed);
         cluster.greets = true;
         cluster.version = SemanticsVersion.RESTORED_VERSIONS;
         SortedSet<PeerId> first = new TreeSet<>(cluster.ids.subList(0, voters));
@@ -42,7 +40,7 @@ final class ObservedEnsemble {
             if (!host.isUp()) {
                 host.start();
             }
-            storeMemberList(host, first);
+            storeMemberList(cluster, host, first);
         }
         cluster.runUntil(
                 "the observers serve",
@@ -52,11 +50,9 @@ final class ObservedEnsemble {
     }
 
     /** Passes the member list to the peer, as if its replica had read the list from the tree. */
-    static void storeMemberList(BroadcastHost host, SortedSet<PeerId> voters) {
+    static void storeMemberList(BroadcastCluster cluster, BroadcastHost host, SortedSet<PeerId> voters) {
         TreeMap<PeerId, String> addresses = new TreeMap<>();
-        for (int id = 1; id <= PEERS; id++) {
-            addresses.put(new PeerId(id), "peer" + id + ":1:2");
-        }
+        cluster.ids.forEach(id -> addresses.put(id, "peer" + id + ":1:2"));
         host.handle(new Input.MemberListStored(voters, addresses));
     }
 

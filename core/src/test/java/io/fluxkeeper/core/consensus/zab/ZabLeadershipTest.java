@@ -106,7 +106,8 @@ class ZabLeadershipTest {
         Candidate self = new Candidate(0, Zxid.ZERO, ZabScript.THREE);
         peer.receive(ZabScript.TWO, new ZabMessage.Vote(Role.LOOKING, 2, self));
         peer.receive(ZabScript.TWO, new ZabMessage.FollowerInfo(ZabScript.ENSEMBLE, 3, 1, true));
-        peer.persistAll();
+        assertThat(peer.host.role()).as("backs off").isEqualTo(Role.LOOKING);
+        peer.tick(1).persistAll();
         assertThat(peer.sent(ZabMessage.LeaderInfo.class))
                 .last()
                 .satisfies(info -> assertThat(info.session().epoch()).isEqualTo(2));

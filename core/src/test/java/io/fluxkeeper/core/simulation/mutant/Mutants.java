@@ -119,8 +119,8 @@ public final class Mutants {
                             "anybody is elected, and a leader that is behind does not give way",
                             "leader completeness, delivered prefix, replica invariant, committed is durable, liveness",
                             "consensus/zab/Discovery",
-                            "if (byEpoch > 0 || (byEpoch == 0 && follower.last.isAfter(peer.log.last()))) {",
-                            "if (byEpoch > 9) {")
+                            "return byEpoch > 0 || (byEpoch == 0 && follower.last.isAfter(peer.log.last()));",
+                            "return false;")
                     .and(
                             "consensus/zab/Candidate",
                             "int byEpoch = Long.compare(currentEpoch, other.currentEpoch);",
