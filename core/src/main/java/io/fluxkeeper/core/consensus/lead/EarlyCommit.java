@@ -38,6 +38,7 @@ public final class EarlyCommit {
                 || !leading.isQuorumWith(follower.id())) {
             return null;
         }
+        leading.checkMayDecide();
         follower.storedSent(stored);
         reported = Zxid.max(reported, stored);
         return stored;

@@ -58,6 +58,7 @@ final class JointConsensus {
         if (new Quorum(current).isReachedWhere(this::isFollowingAndAgrees)
                 && new Quorum(desired).isReachedWhere(this::isFollowingAndAgrees)
                 && areReady(desired, current)) {
+            leading.checkMayDecide();
             peer.enterJointConfig(committed.next(leading.leadership(), desired));
         }
     }
@@ -88,7 +89,7 @@ final class JointConsensus {
             from = peer.log().last();
         }
         if (peer.voterTracker.quorum().isReachedWhere(voter -> hasPersisted(voter, proposed))) {
-            peer.commitConfig(proposed);
+            leading.commitConfig(proposed);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus.lead;
 
+import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
@@ -10,6 +11,7 @@ import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.health.PeerHealth;
 import io.fluxkeeper.core.consensus.health.SlowDiskDetector;
 import io.fluxkeeper.core.consensus.membership.Quorum;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -38,10 +40,14 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     private final SlowDiskDetector slowDisk;
     private boolean steppedDown;
 
+    /** The committed voters that this leader began with, or has committed since; null if it knows no configuration. */
+    private @Nullable VoterSet ownVoters;
+
     protected LeaderRole(LinkedPeer peer, PeerHealth health, LeaderTiming timing) {
         this.health = health;
         this.peer = peer;
         this.timing = timing;
+        ownVoters = peer.voterTracker.committed();
         pings = new QuorumPings(peer, this, timing.pingTicks());
         earlyCommit = new EarlyCommit(peer, this);
         leaderTransfer = new LeaderTransfer<>(peer, this, timing.handOverTicksMax());
@@ -207,6 +213,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     final void promoteLearners(long confirmedRound) {
         for (F follower : followers.values()) {
             if (follower.isDueForPromotion(confirmedRound)) {
+                checkMayDecide();
                 follower.admitSent();
                 sendAdmit(follower);
             }
@@ -234,6 +241,29 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     // ---- quorums
+
+    /**
+     * Stops the peer unless a quorum's answers still prove something to this leader. Call before each decision that rests on
+     * them: a commit, a read index, the admission of a learner, or a change of the voters.
+     */
+    public final void checkMayDecide() {
+        if (steppedDown || peer.promised() != leadership() || !peer.bootstrap.isVoter()) {
+            throw new Invariant.Broken(
+                    "the leader of epoch " + leadership() + " must decide nothing more: it has stepped"
+                            + " down, lost its vote or promised another epoch (" + peer.promised() + ")");
+        }
+        VoterSet counted = peer.voterTracker.committed();
+        if (ownVoters != null && (counted == null || !ownVoters.peers().equals(counted.peers()))) {
+            throw new Invariant.Broken("the leader of epoch " + leadership() + " must not count in " + counted
+                    + ", which it has not committed");
+        }
+    }
+
+    final void commitConfig(VoterSet next) {
+        checkMayDecide();
+        peer.commitConfig(next);
+        ownVoters = next;
+    }
 
     /**
      * Returns the highest value that a quorum of peers has reached; -1 if there is no quorum.
@@ -335,6 +365,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     public final void requestReadIndex(long token, @Nullable PeerId follower) {
         if (follower != null && isQuorumWith(follower)) {
             // Since the read began, both peers have been in this leadership, so no newer leader had a quorum by then.
+            checkMayDecide();
             peer.emit(new Effect.ReadIndexReady(token, earlyCommit.possiblyCommitted()));
         } else {
             pings.request(token);

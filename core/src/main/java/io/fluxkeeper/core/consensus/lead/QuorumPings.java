@@ -91,6 +91,7 @@ public final class QuorumPings {
 
     private void confirm() {
         if (leading.isServing()) {
+            leading.checkMayDecide();
             long confirmed = leading.quorumHighest(Follower::answeredRound, round);
             reads.confirm(confirmed, peer::emit);
             leading.promoteLearners(confirmed);

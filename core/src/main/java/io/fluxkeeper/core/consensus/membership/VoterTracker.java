@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus.membership;
 
+import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.Collections;
@@ -341,6 +342,13 @@ public final class VoterTracker {
 
     private void change(PersistedMembership next, Callbacks callbacks) {
         if (!next.equals(persisted)) {
+            VoterSet before = committed();
+            JointConfig after = next.members();
+            Invariant.check(
+                    before == null || before.isForced() || after != null && !before.isNewerThan(after.committed()),
+                    "the committed voters %s must not be replaced by older ones: %s",
+                    before,
+                    after);
             if (previous == null && persisted.members() != null) {
                 previous = persisted.members().committed();
             }

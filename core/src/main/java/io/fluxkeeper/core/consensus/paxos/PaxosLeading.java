@@ -83,6 +83,7 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
         long held = quorumHighest(
                 follower -> follower.acked().value(), peer.log.durableRunEnd().value());
         if (held > peer.log.decided().value()) {
+            checkMayDecide();
             peer.log.decide(new Zxid(held), ballot);
         }
         if (!serving) {

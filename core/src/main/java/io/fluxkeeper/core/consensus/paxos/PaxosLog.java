@@ -272,6 +272,10 @@ final class PaxosLog implements BroadcastLog {
                     ballot,
                     vote);
         }
+        if (!ballot.equals(promised())) {
+            throw new Invariant.Broken(
+                    "cannot decide slot " + last + " in ballot " + ballot + ": the promised ballot is " + promised());
+        }
         List<ReplicatedEntry> entries = Invariant.present(
                 tail.chained(decided(), history.lastChain(), last),
                 "slots up to %s are decided, but this peer has no accepted value for some of them",

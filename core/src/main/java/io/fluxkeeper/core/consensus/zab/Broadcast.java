@@ -61,6 +61,7 @@ final class Broadcast {
             return;
         }
         if (leading.isQuorum(ZabFollower::isSynced)) {
+            leading.checkMayDecide();
             established = true;
             peer.log.commit(initialLast); // commit first: waiting reads take their read index on the status change
             peer.statusChanged();
@@ -112,6 +113,7 @@ final class Broadcast {
                 follower -> follower.isSynced() ? follower.acked().value() : 0,
                 peer.log.durable().value());
         if (held > peer.log.committed().value()) {
+            leading.checkMayDecide();
             peer.log.commit(new Zxid(held));
         }
     }

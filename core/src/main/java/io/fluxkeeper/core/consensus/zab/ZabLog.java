@@ -309,6 +309,10 @@ final class ZabLog implements BroadcastLog {
     /** Commits all entries up to {@code zxid}, which must be in this log. */
     void commit(Zxid zxid) {
         Invariant.check(!zxid.isAfter(last()), "cannot commit zxid %s: the log ends at %s", zxid, last());
+        if (zxid.isAfter(committed) && currentEpoch() != acceptedEpoch()) {
+            throw new Invariant.Broken("cannot commit zxid " + zxid + " in epoch " + currentEpoch()
+                    + ": this peer has promised epoch " + acceptedEpoch());
+        }
         committed = Zxid.max(committed, zxid);
         deliver();
     }
