@@ -26,6 +26,9 @@ public final class Ensemble {
     private boolean atListedAddress = true;
     private final ForeignContacts foreign = new ForeignContacts();
 
+    /** Cached, because a peer that does not serve builds its note after every input. */
+    private @Nullable String addressSuffix;
+
     private volatile @Nullable MembershipReport report;
 
     /**
@@ -62,6 +65,7 @@ public final class Ensemble {
      */
     public void adoptMemberList(SortedSet<PeerId> voters, SortedMap<PeerId, String> allMembers) {
         memberListStored = true;
+        addressSuffix = null;
         report = null; // the next tick publishes the new list
         quorum = new Quorum(voters);
         SortedSet<PeerId> all = new TreeSet<>(allMembers.keySet());
@@ -87,6 +91,7 @@ public final class Ensemble {
      */
     public void setAtListedAddress(boolean atListedAddress) {
         this.atListedAddress = atListedAddress;
+        addressSuffix = null;
     }
 
     /**
@@ -114,9 +119,16 @@ public final class Ensemble {
 
     /** Returns {@code note}, a message for the operator, with the other peers' addresses appended. */
     public @Nullable String withAddresses(@Nullable String note) {
-        if (note == null || addresses.isEmpty() || others().isEmpty()) {
-            return note;
+        if (note == null) {
+            return null;
         }
+        if (addressSuffix == null) {
+            addressSuffix = addresses.isEmpty() ? "" : describeAddresses();
+        }
+        return note + addressSuffix;
+    }
+
+    private String describeAddresses() {
         StringBuilder addressList = new StringBuilder();
         for (PeerId peer : others()) {
             String address = (atListedAddress ? addresses : startupAddresses).get(peer);
@@ -128,7 +140,7 @@ public final class Ensemble {
                         .append(peerAddress(address));
             }
         }
-        return addressList.isEmpty() ? note : note + " (peers: " + addressList + ")";
+        return addressList.isEmpty() ? "" : " (peers: " + addressList + ")";
     }
 
     /** Returns the {@code HOST:PEERPORT} part of {@code HOST:PEERPORT:CLIENTPORT}. */
