@@ -84,6 +84,11 @@ public final class BroadcastHost implements Effects {
         return broadcast().status();
     }
 
+    /** Whether the last status that this peer emitted was that of an established leader. */
+    public boolean hasAnnouncedLeading() {
+        return status != null && status.role() == Role.LEADING && status.serving();
+    }
+
     public Role role() {
         return status().role();
     }

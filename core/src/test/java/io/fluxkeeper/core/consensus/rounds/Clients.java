@@ -39,7 +39,7 @@ final class Clients {
 
     void useNewLeaders() {
         for (BroadcastHost host : cluster.hosts()) {
-            if (ObservedEnsemble.believesThatItLeads(host)
+            if (host.hasAnnouncedLeading()
                     && usedLeaderships.add(host.id() + "/" + host.status().epoch())) {
                 read(host, null);
                 cluster.hosts().stream()

@@ -7,7 +7,6 @@ import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.paxos.PaxosCluster;
 import io.fluxkeeper.core.consensus.zab.ZabCluster;
@@ -60,10 +59,6 @@ final class ObservedEnsemble {
     static List<BroadcastHost> byRole(BroadcastCluster cluster) {
         return Stream.concat(Stream.of(cluster.leader()), cluster.followers().stream())
                 .toList();
-    }
-
-    static boolean believesThatItLeads(BroadcastHost host) {
-        return host.isUp() && host.role() == Role.LEADING && host.isServing();
     }
 
     static boolean hasCommitted(BroadcastHost host, Collection<PeerId> voters) {

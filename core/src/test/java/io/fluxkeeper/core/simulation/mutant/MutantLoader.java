@@ -39,13 +39,17 @@ final class MutantLoader extends ClassLoader {
     /**
      * Returns a function from algorithm name and seed to the failing checker and its message, or to null if none fails.
      */
-    @SuppressWarnings("unchecked")
     static BiFunction<String, Long, String> probe(Mutant mutant) {
+        return probe(mutant, "simulation.SeedProbe");
+    }
+
+    /** @param probeClass the function's class, below {@code io.fluxkeeper.core} */
+    @SuppressWarnings("unchecked")
+    static BiFunction<String, Long, String> probe(Mutant mutant, String probeClass) {
         try {
             MutantLoader loader = new MutantLoader(compile(mutant));
-            return (BiFunction<String, Long, String>) loader.loadClass(CORE + "simulation.SeedProbe")
-                    .getDeclaredConstructor()
-                    .newInstance();
+            return (BiFunction<String, Long, String>)
+                    loader.loadClass(CORE + probeClass).getDeclaredConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
