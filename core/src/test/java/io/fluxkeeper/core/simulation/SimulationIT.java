@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("background")
 class SimulationIT {
     private static final String CONSENSUS = "zab";
 
