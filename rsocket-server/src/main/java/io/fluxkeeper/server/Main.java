@@ -94,6 +94,9 @@ public final class Main {
     }
 
     public static void main(String[] args) {
+        if (!namesTool(args)) {
+            ProcessLogging.queueOutput();
+        }
         configureProcess();
         System.exit(execute(args));
     }
@@ -119,6 +122,10 @@ public final class Main {
         return new Main(System.out, System.err, PeerAssembly::new, new ThisProcess(), PeerAssembly::warmUp).run(args);
     }
 
+    private static boolean namesTool(String... args) {
+        return args.length > 0 && Tools.has(args[0]);
+    }
+
     private static void setPropertyIfAbsent(String property, String value) {
         if (System.getProperty(property) == null) {
             System.setProperty(property, value);
@@ -136,7 +143,7 @@ public final class Main {
         } catch (IllegalArgumentException altered) {
             return printError(oneLine(altered), WRONG_CONFIGURATION);
         }
-        if (args.length > 0 && Tools.has(args[0])) {
+        if (namesTool(args)) {
             try {
                 new Tools(out).run(args[0], Arrays.copyOfRange(args, 1, args.length));
                 return OK;
@@ -233,6 +240,7 @@ public final class Main {
         }
         CompletableFuture<Integer> code = new CompletableFuture<>();
         process.onStopRequest(server, config.shutdownTimeout().plus(CLOSING_TIME), code);
+        ProcessLogging.flush(); // a script that has seen the next line may read the log of the start
         out.println(readyLine(server, bare));
         out.flush();
         SystemdNotifier.start(server::status);
@@ -359,14 +367,16 @@ public final class Main {
 
         private static void stop(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code) {
             if (code.isDone()) {
+                ProcessLogging.flush();
                 return; // the peer stopped first, and main() is exiting with its code
             }
             server.stop().subscribe();
+            int exitCode = code.completeOnTimeout(FAILED, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
+            ProcessLogging.flush();
             // After a signal, the JVM would exit with code 128 + the signal number, even after a graceful stop. Calling
             // halt() exits with the peer's exit code instead.
-            Runtime.getRuntime()
-                    .halt(code.completeOnTimeout(FAILED, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                            .join());
+            Runtime.getRuntime().halt(exitCode);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.server.process.ProcessLogging;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +53,7 @@ final class TrainingRun {
         String members = IntStream.range(0, PEERS)
                 .mapToObj(i -> (i + 1) + "=127.0.0.1:" + ports.get(PEERS + i) + ":" + ports.get(i))
                 .collect(Collectors.joining(","));
+        ProcessLogging.queueOutput();
         Main.configureProcess();
         for (int id = 1; id <= PEERS; id++) {
             // Give only one peer an admin port. Peers with and without that port use different meter registries, and

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the audit log reach its file under any Logback configuration, also after Logback has reloaded that configuration. */
 final class AuditRouting implements LoggerContextListener {
-    private static final String LOGGER = "io.fluxkeeper.audit";
+    static final String LOGGER = "io.fluxkeeper.audit";
     private static final String ONLY_THE_FILE =
             "<configuration><include resource='fluxkeeper-audit-on.xml'/></configuration>";
 

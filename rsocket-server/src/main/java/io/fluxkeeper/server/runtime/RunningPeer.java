@@ -36,6 +36,7 @@ import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreThread;
 import io.fluxkeeper.server.loop.WorkerThread;
 import io.fluxkeeper.server.process.HeapExhausted;
+import io.fluxkeeper.server.process.ProcessLogging;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -226,6 +227,10 @@ public final class RunningPeer implements ReplicaListener {
             return replicaThread.stop();
         });
 
+        meters.counter(
+                "fluxkeeper.log.dropped",
+                "Log lines that were dropped because their destination was blocked, too slow or full",
+                ProcessLogging::droppedLines);
         RequestObservers observers = RequestObservers.of(
                 config.audit(), new Delays(loop.slowIterations(), journal.longAppends()), meters, observations);
         closeLater(crash -> observers.stop());
