@@ -253,7 +253,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         Supersession.Rejection rejection = new Supersession.Rejection(
                 excluded.by(),
                 excluded.report().voters(),
-                excluded.report().membersAt(ensemble.addresses()),
+                excluded.report().membersInCommonWith(ensemble),
                 linkTo(excluded.by()) != 0,
                 serves);
         VoterSet successor = supersession.onRejection(rejection, generation(), now);
@@ -323,10 +323,16 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                 && !voterTracker.isSoleVoter();
     }
 
-    /** Whether this peer has returned with data that gives it no vote, as it would after another machine has taken over its id. */
+    /**
+     * Whether another machine may have taken over this peer's id: a different directory has voted under it, or this peer has missed an
+     * unsafe recovery. Damage alone is no such sign.
+     */
     final boolean mayBeReplaced() {
         return startedWithData
-                && (bootstrap.membership() == Membership.LEARNER || generation().lacksHistory());
+                && (generation().lacksHistory()
+                        || bootstrap.membership() == Membership.LEARNER
+                                && (voterTracker.hasHeardOfOtherBoot()
+                                        || generation().lacksForcedHistory()));
     }
 
     /** Whether the peer is a voter or is about to become one. False for an observer. */

@@ -698,6 +698,11 @@ public final class Replica {
         }
 
         @Override
+        public void onCalled(ReplicaInput.Called input) {
+            members.called(input);
+        }
+
+        @Override
         public void onInvalidWrite(ReplicaInput.InvalidWrite input) {
             dispatcher.invalidWrite(input);
         }

@@ -33,7 +33,8 @@ import reactor.netty.resources.LoopResources;
  * links all run on one event loop.
  *
  * <p>A peer with a larger id dials this one, unless it has removed it. So while there is no link with such a peer, the
- * dialler probes it: the call is always rejected, but the rejection may end with an {@link ExclusionNotice}.
+ * dialler probes it: the call is always rejected, but the rejection may end with an {@link ExclusionNotice}. The call also
+ * shows that peer that the {@link DialledAddress} leads to it.
  */
 final class PeerDialer {
     private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
@@ -135,16 +136,17 @@ final class PeerDialer {
         link = next;
         long millis = config.timing().connectTimeout().toMillis();
         deadline = loop.schedule(() -> closeUnlessOpen(next, millis), millis, TimeUnit.MILLISECONDS);
+        InetSocketAddress address = Objects.requireNonNull(addresses.get(slot.peer()));
         connecting = RSocketConnector.create()
                 .setupPayload(Mono.fromSupplier(() -> DefaultPayload.create(
-                        handshake().toBytes(), PeerVersions.local().toBytes())))
+                        handshake().toBytes(), DialledAddress.appendTo(PeerVersions.local(), address))))
                 .dataMimeType("application/vnd.fluxkeeper.peer")
                 .keepAlive(LiveConnection.OFF, LiveConnection.OFF)
                 .maxInboundPayloadSize(PeerLink.TRANSPORT_FRAME_MAX)
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 .acceptor((setup, requester) -> Mono.just(next.responder(true)))
                 .connect(new LinkTransport(
-                        Objects.requireNonNull(addresses.get(slot.peer())),
+                        address,
                         name -> names.addressesOf(name, loop),
                         loop,
                         loops,

@@ -130,6 +130,7 @@ final class PeerListener {
             } catch (MalformedBytesException malformed) {
                 return reject(UNKNOWN, Objects.requireNonNull(malformed.getMessage()));
             }
+            reportCall(handshake, setup, connection.channel());
             String refusal = handshake.rejectionReason(config.self(), remotePeers.peers(), config.consensus());
             PeerSlot slot = refusal == null ? remotePeers.slot(new PeerId(handshake.peer())) : null;
             if (slot == null) {
@@ -158,6 +159,29 @@ final class PeerListener {
             accepted.accept(requester);
             closeUnlessOpen(accepted, connection);
             return Mono.just(accepted.responder(false));
+        }
+    }
+
+    /** Tells the replica if a member has reached this peer at an address other than the one in this peer's own flag. */
+    private void reportCall(PeerHandshake caller, ConnectionSetupPayload setup, Channel channel) {
+        InetSocketAddress own = config.addresses().get(config.self());
+        if (own == null
+                || caller.peer() < 1
+                || caller.target() != config.self().value()
+                || caller.ensembleId() == 0
+                || caller.ensembleId() != foreign.ensembleId()) {
+            return;
+        }
+        PeerId peer = new PeerId(caller.peer());
+        try {
+            String dialled = DialledAddress.of(setup);
+            if (!DialledAddress.format(own).equalsIgnoreCase(dialled)
+                    && config.tls().verifyHost(channel, remotePeers.hostOf(peer)) == null) {
+                // The mailbox may drop this report when full. A caller without a link repeats it.
+                boolean unused = shared.mailbox().live(new ReplicaInput.Called(peer, dialled));
+            }
+        } catch (MalformedBytesException malformed) {
+            log.debug("peer {} has sent an unreadable address", peer, malformed);
         }
     }
 

@@ -21,7 +21,7 @@ record PeerVersions(int protocolMin, int protocolMax, int semanticsMax) {
     static final PeerVersions FIRST = new PeerVersions(1, 1, SemanticsVersion.FOUNDING);
 
     private static final int MAGIC = 0x464b5056;
-    private static final int BYTES = 4 * Integer.BYTES;
+    static final int BYTES = 4 * Integer.BYTES;
 
     /** The first version of the peer protocol in which each side starts by sending {@link MembershipState}. */
     private static final int MEMBERSHIP_STATE = 3;

@@ -51,6 +51,11 @@ public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
         return new Boot(newest, nonces.isEmpty() ? 0 : nonces.get(0));
     }
 
+    /** The opposite of {@link #isMissing}, except that a boot that is too old to check is not accounted for. */
+    boolean accountsFor(Boot seen) {
+        return seen.number() < votesSince || !isMissing(seen) && newest - seen.number() < nonces.size();
+    }
+
     /**
      * Whether another peer saw a boot that this history lacks, which means that the data directory was cloned or rolled
      * back. Always false for boots before {@link #votesSince}.

@@ -19,6 +19,7 @@ public final class Ensemble {
     private final PeerId self;
     private final SortedSet<PeerId> startedWith;
     private final NavigableMap<PeerId, String> startupAddresses;
+    private final OwnAddresses ownAddresses;
     private SortedSet<PeerId> peers;
     private Quorum quorum;
     private NavigableMap<PeerId, String> addresses;
@@ -54,6 +55,7 @@ public final class Ensemble {
         this.quorum = new Quorum(peers);
         this.startedWith = quorum.voters();
         this.startupAddresses = Collections.unmodifiableNavigableMap(new TreeMap<>(addresses));
+        this.ownAddresses = new OwnAddresses(addresses.get(self));
         this.peers = startedWith;
         this.addresses = startupAddresses;
     }
@@ -101,6 +103,10 @@ public final class Ensemble {
      */
     public boolean isIsolated() {
         return peers.size() == 1 || startedWith.size() == 1 && !atListedAddress;
+    }
+
+    public OwnAddresses ownAddresses() {
+        return ownAddresses;
     }
 
     public ForeignContacts foreign() {

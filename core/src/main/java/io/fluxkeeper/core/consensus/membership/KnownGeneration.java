@@ -21,6 +21,13 @@ public record KnownGeneration(
                 && members.committed().leadership() >= firstMissed;
     }
 
+    /** Like {@link #lacksHistory}, for a generation that is still provisional. */
+    public boolean lacksForcedHistory() {
+        return members != null
+                && members.committed().isForced()
+                && members.committed().leadership() >= firstMissed;
+    }
+
     /** Whether the peer has recorded a supersession that only a link or an unsafe recovery can end. */
     public boolean isSuperseded() {
         return isUnknown(supersededBy);

@@ -23,12 +23,23 @@ public record MembershipReport(VoterSet voters, SortedMap<PeerId, Integer> addre
         return new MembershipReport(voters, addresses);
     }
 
-    /** The members that the reporting peer has at these addresses, so that they are neither removed nor replaced. */
-    public Set<PeerId> membersAt(Map<PeerId, String> ours) {
-        return ours.entrySet().stream()
-                .filter(member -> Objects.equals(addresses.get(member.getKey()), hash(member.getValue())))
+    /**
+     * The members that the reporting peer has at our addresses, so that they are neither removed nor replaced. For this peer, every
+     * address at which it has been reached counts.
+     */
+    public Set<PeerId> membersInCommonWith(Ensemble ours) {
+        Set<PeerId> common = ours.addresses().entrySet().stream()
+                .filter(member -> lists(member.getKey(), member.getValue()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
+        if (ours.ownAddresses().reached().stream().anyMatch(address -> lists(ours.self(), address))) {
+            common.add(ours.self());
+        }
+        return common;
+    }
+
+    private boolean lists(PeerId member, String address) {
+        return Objects.equals(addresses.get(member), hash(address));
     }
 
     private static int hash(String address) {

@@ -28,6 +28,8 @@ public final class VoterTracker {
     /** The highest of this peer's boot numbers that any other peer reports having seen. */
     private long highestReportedBoot;
 
+    private boolean heardOfOtherBoot;
+
     /** The committed configuration before the latest changes; null once the current one no longer depends on this peer. */
     private @Nullable VoterSet previous;
 
@@ -215,6 +217,7 @@ public final class VoterTracker {
         Boot seenBoot = peerState.receiverBoot();
         if (seenBoot != null) {
             highestReportedBoot = Math.max(highestReportedBoot, seenBoot.number());
+            heardOfOtherBoot |= !persisted.boots().accountsFor(seenBoot);
             if (votes && persisted.boots().isMissing(seenBoot)) {
                 callbacks.onRollbackDetected(from);
             }
@@ -291,8 +294,14 @@ public final class VoterTracker {
         change(persisted.withInitialConfig(ensemble.voters()), callbacks);
     }
 
+    /** Whether a peer remembers a voter with this id whose boot this directory cannot show to be its own. */
+    public boolean hasHeardOfOtherBoot() {
+        return heardOfOtherBoot;
+    }
+
     /** Records that this peer has caught up and regained its vote. */
     public void onVoteRegained(Callbacks callbacks) {
+        heardOfOtherBoot = false;
         change(persisted.with(persisted.boots().withNewVote(highestReportedBoot)), callbacks);
     }
 

@@ -41,6 +41,8 @@ public sealed interface ReplicaInput {
 
         void onForeignPeer(ForeignPeer input);
 
+        void onCalled(Called input);
+
         void onSubscribed(Subscribed input);
 
         void onSubscribedTogether(SubscribedTogether input);
@@ -243,6 +245,18 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onForeignPeer(this);
+        }
+    }
+
+    /**
+     * A peer of this ensemble has reached this one, whether or not it got a link.
+     *
+     * @param dialled the {@code HOST:PEERPORT} that the caller used; null if its release does not say
+     */
+    record Called(PeerId caller, @Nullable String dialled) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onCalled(this);
         }
     }
 

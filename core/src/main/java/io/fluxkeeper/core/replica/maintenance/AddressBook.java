@@ -3,14 +3,18 @@ package io.fluxkeeper.core.replica.maintenance;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.OwnAddresses;
 import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
 import io.fluxkeeper.core.znode.MemberList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Reconciles the three sources of a peer's address: the stored member list, this peer's {@code --ensemble}, and the
  * announcements of connected peers. In a copied data directory, the stored list still points to the peers of the
  * original ensemble. The list is therefore trusted only if this peer, or a connected peer, really runs at the address
- * that the list gives for it. Addresses are {@code HOST:PEERPORT:CLIENTPORT}.
+ * that the list gives for it. A peer runs at each of its {@link OwnAddresses}. Addresses are {@code HOST:PEERPORT:CLIENTPORT}.
  */
 final class AddressBook {
     private static final Pattern HOST_AND_PORTS =
@@ -27,6 +31,10 @@ final class AddressBook {
 
     private final PeerId self;
     private final SortedMap<PeerId, String> configured;
+    private final OwnAddresses ownAddresses;
+
+    /** The peers before 0.7.0 that have reached this one. They do not say at which address. */
+    private final Set<PeerId> olderCallers = new TreeSet<>();
 
     /** The latest announcement from each connected peer. */
     private final SortedMap<PeerId, AddressAnnouncement> announced = new TreeMap<>();
@@ -34,10 +42,37 @@ final class AddressBook {
     AddressBook(Ensemble ensemble) {
         this.self = ensemble.self();
         this.configured = ensemble.startupAddresses();
+        this.ownAddresses = ensemble.ownAddresses();
     }
 
     void announced(PeerId peer, AddressAnnouncement announcement) {
         announced.put(peer, announcement);
+        learnOwnEntry(announcement);
+    }
+
+    /** Records that a peer has reached this one, and returns whether that is news. */
+    boolean called(PeerId caller, @Nullable String dialled) {
+        boolean isNew = dialled == null ? olderCallers.add(caller) : ownAddresses.onReachedAt(dialled);
+        announced.values().forEach(this::learnOwnEntry);
+        return isNew;
+    }
+
+    private void learnOwnEntry(AddressAnnouncement announcement) {
+        String listed = ownEntryIn(announcement.list());
+        if (listed != null) {
+            ownAddresses.onListedAt(listed);
+        }
+    }
+
+    private @Nullable String ownEntryIn(@Nullable MemberList list) {
+        MemberList.Member member = list == null ? null : list.peers().get(self);
+        return member == null ? null : member.address();
+    }
+
+    /** This peer's address: its entry in the list if that is another name for it, and otherwise its entry in {@code --ensemble}. */
+    @Nullable String ownAddress(@Nullable MemberList list) {
+        String alias = aliasIn(list);
+        return alias == null ? configured.get(self) : alias;
     }
 
     /** Forgets the peer's announcement, and returns whether there was one. */
@@ -64,13 +99,20 @@ final class AddressBook {
         return list;
     }
 
-    /**
-     * Whether this peer's configured address matches its entry in the member list. Always true if it has no configured
-     * address, as in simulations.
-     */
+    /** Whether this peer's entry in the member list leads to it. Always true if it has no configured address, as in simulations. */
     boolean isSelfAtListedAddress(MemberList list) {
+        return isFlagListed(list) || aliasIn(list) != null;
+    }
+
+    private boolean isFlagListed(MemberList list) {
         String own = configured.get(self);
         return own == null || isListedAt(list, self, own);
+    }
+
+    /** This peer's entry in the list, if that leads to this peer but differs from its flag. */
+    private @Nullable String aliasIn(@Nullable MemberList list) {
+        String listed = ownEntryIn(list);
+        return list != null && listed != null && ownAddresses.contains(listed) && !isFlagListed(list) ? listed : null;
     }
 
     /**
@@ -91,8 +133,8 @@ final class AddressBook {
 
     /**
      * Returns the address at which to dial a peer; null if no usable address is known. A trusted member list and
-     * {@code --ensemble} may give different addresses. The list is the first choice if this peer runs at its own listed
-     * address, and the second choice otherwise.
+     * {@code --ensemble} may give different addresses. The list is the first choice if it agrees with the flag on this
+     * peer. Otherwise this peer has moved or sees the network differently, and its flag is more likely to work.
      *
      * @param fallback whether to return the second choice
      */
@@ -102,7 +144,7 @@ final class AddressBook {
         if (list == null || listed == null || !trusts(list)) {
             return flag;
         }
-        return flag == null || isSelfAtListedAddress(list) != fallback ? listed.address() : flag;
+        return flag == null || isFlagListed(list) != fallback ? listed.address() : flag;
     }
 
     /**
@@ -149,27 +191,33 @@ final class AddressBook {
         }
     }
 
-    /**
-     * The connected peers whose member list or {@code --ensemble} has given this peer's id to another address. Behind proxies, each peer's flag has other
-     * addresses for the same machines, so a flag counts only if it agrees with ours on the sender's address.
-     */
+    /** The connected peers that list this peer's id at an address that is not known to lead to it. */
     List<PeerId> listingSelfElsewhere(@Nullable MemberList ownList) {
-        String own = configured.get(self);
         List<PeerId> peers = new ArrayList<>();
         announced.forEach((peer, announcement) -> {
-            MemberList list = announcement.list();
-            String listed = list == null ? null : list.addresses().get(self);
-            boolean counts = announcement.listZxid().isAfter(Zxid.ZERO)
-                    || ownList == null && announcement.address().equalsIgnoreCase(configured.get(peer));
-            if (counts
-                    && own != null
-                    && listed != null
-                    && !Ensemble.peerAddress(own).equalsIgnoreCase(Ensemble.peerAddress(listed))
-                    && (ownList == null ? !isWildcard(own) : !isListedAt(ownList, self, listed))) {
+            if (listsSelfElsewhere(peer, announcement, ownList)) {
                 peers.add(peer);
             }
         });
         return peers;
+    }
+
+    boolean listsSelfElsewhere(PeerId peer, AddressAnnouncement announcement, @Nullable MemberList ownList) {
+        String listed = ownEntryIn(announcement.list());
+        if (listed == null || !configured.containsKey(self) || ownAddresses.contains(listed)) {
+            return false;
+        }
+        boolean isFlag = !announcement.listZxid().isAfter(Zxid.ZERO);
+        if (ownList != null) {
+            return !isFlag && !isListedAt(ownList, self, listed); // a member list overrides flags
+        }
+        return !isFlag
+                || !olderCallers.contains(peer); // a peer without a member list dials only the address in its flag
+    }
+
+    /** The latest announcement of a connected peer. */
+    AddressAnnouncement announcementOf(PeerId peer) {
+        return Objects.requireNonNull(announced.get(peer));
     }
 
     /** Describes the running peers that are not at their listed address; null if there are none. */
@@ -201,7 +249,7 @@ final class AddressBook {
     private SortedMap<PeerId, String> peersAtUnlistedAddresses(MemberList list) {
         SortedMap<PeerId, String> running = new TreeMap<>();
         announced.forEach((peer, announcement) -> running.put(peer, announcement.address()));
-        String own = configured.get(self);
+        String own = ownAddress(list);
         if (own != null) {
             running.put(self, own);
         }

@@ -80,8 +80,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     private List<String> successors = List.of();
 
-    /** The peers that have replaced this one, each with the tick until which it gets no link. */
-    private final SortedMap<PeerId, Long> avoided = new TreeMap<>();
+    /** The peers that seem to have replaced this one, and therefore get no link. */
+    private final SortedMap<PeerId, Avoidance> avoided = new TreeMap<>();
+
+    private record Avoidance(AddressAnnouncement reason, long untilTick) {}
 
     /** The removed followers that keep their link until they announce the new list, each with the tick of its deadline. */
     private final SortedMap<PeerId, Long> departing = new TreeMap<>();
@@ -118,8 +120,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
     }
 
     private void announce(PeerId to, long link) {
-        Ensemble ensemble = context.config.ensemble();
-        String own = ensemble.startupAddresses().get(ensemble.self());
+        String own = addresses.ownAddress(wanted);
         if (own != null) {
             MemberList list = wanted == null ? addresses.configuredList() : wanted;
             context.effects.emit(
@@ -132,6 +133,21 @@ public final class MembershipProcessor implements ReplicaProcessor {
             addresses.announced(from, announcement);
             addressesChanged();
         }
+    }
+
+    public void called(ReplicaInput.Called call) {
+        String before = addresses.ownAddress(wanted);
+        if (!addresses.called(call.caller(), call.dialled())) {
+            return;
+        }
+        avoided.entrySet()
+                .removeIf(peer -> !addresses.listsSelfElsewhere(
+                        peer.getKey(), peer.getValue().reason(), wanted));
+        if (wanted != null && !Objects.equals(before, addresses.ownAddress(wanted))) {
+            context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(wanted));
+            announcing.forEach(this::announce);
+        }
+        addressesChanged();
     }
 
     private void addressesChanged() {
@@ -167,7 +183,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     @Override
     public void tick() {
-        linksOutdated |= avoided.values().removeIf(until -> until <= context.tick);
+        linksOutdated |= avoided.values().removeIf(avoidance -> avoidance.untilTick() <= context.tick);
         linksOutdated |= departing.values().removeIf(until -> until <= context.tick);
         if (warning != null) { // The warning about another ensemble expires over time, so refresh it.
             updateWarning();
@@ -178,7 +194,8 @@ public final class MembershipProcessor implements ReplicaProcessor {
         String foreign = context.config.ensemble().foreign().warning();
         String mismatch = !avoided.isEmpty()
                 ? "the ensemble has continued without this peer: the peers " + avoided.keySet()
-                        + " list its id at another address. Stop it, or correct its --ensemble"
+                        + " list its id at another address, and have not reached it there. Stop it, or correct its"
+                        + " --ensemble. If that address is its own, make it reachable, or empty its data directory"
                 : wanted == null ? null : addresses.mismatchWarning(wanted);
         warning = foreign == null ? mismatch : mismatch == null ? foreign : foreign + "; " + mismatch;
     }
@@ -223,13 +240,15 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     /**
      * A link belongs to the first process that calls with an id. A peer that was replaced gives its links up, or it would take its successor's place during a restart, and the two could vote in different quorums.
+     * A peer without a link keeps calling, so an address that does lead here ends the avoidance within seconds.
      */
     private void avoidIfReplaced() {
         if (!context.broadcast.mayBeReplaced()) {
             return;
         }
         for (PeerId peer : addresses.listingSelfElsewhere(wanted)) {
-            if (avoided.putIfAbsent(peer, context.tick + context.ticksOf(REPLACED_RETRY_MILLIS)) == null) {
+            long until = context.tick + context.ticksOf(REPLACED_RETRY_MILLIS);
+            if (avoided.putIfAbsent(peer, new Avoidance(addresses.announcementOf(peer), until)) == null) {
                 addressesChanged();
             }
         }
