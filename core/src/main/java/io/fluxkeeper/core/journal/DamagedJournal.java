@@ -1,10 +1,11 @@
 package io.fluxkeeper.core.journal;
 
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,18 +80,33 @@ public final class DamagedJournal implements FileSystemPort {
     /**
      * Whether the copy of the damaged journal is complete and up to date. The copy is outdated once the peer has become
      * a voter again, because the peer may then have acknowledged more entries. The copy is also outdated once the peer
-     * has adopted another configuration, which may come from {@code --accept-loss}.
+     * has adopted a configuration that may come from {@code --accept-loss}.
+     *
+     * @param promised the epoch or ballot that the peer had promised, according to the copy
      */
-    public boolean isCurrent() throws IOException {
+    public boolean isCurrent(long promised) throws IOException {
         PersistedMembership then = membership();
         try {
             PersistedMembership now = EnsembleFile.read(files);
             return then != null
                     && now.boots().votesSince() == then.boots().votesSince()
-                    && Objects.equals(now.members(), then.members());
+                    && isSameGeneration(then.members(), now.members(), promised);
         } catch (EnsembleFile.Damaged unknown) {
             return false;
         }
+    }
+
+    /**
+     * A peer that stopped during a change of the voters learns the rest of that change from the others. An unsafe
+     * recovery skips far beyond the peer's promise, and so do all configurations that follow it.
+     */
+    private static boolean isSameGeneration(@Nullable JointConfig then, @Nullable JointConfig now, long promised) {
+        if (now == null) {
+            return then == null;
+        }
+        VoterSet voters = now.committed();
+        return then != null && voters.equals(then.committed())
+                || voters.number() > 0 && voters.leadership() <= promised;
     }
 
     /**

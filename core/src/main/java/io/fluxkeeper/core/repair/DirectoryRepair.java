@@ -47,8 +47,8 @@ public final class DirectoryRepair {
     public static @Nullable DirectoryRepair of(
             FileSystemPort files, StateStores stores, PeerId self, Algorithm algorithm) throws IOException {
         DamagedJournal damaged = new DamagedJournal(files);
-        AcknowledgedLog acknowledged = damaged.isCurrent() ? AcknowledgedLog.read(damaged, self) : null;
-        return acknowledged == null || !acknowledged.isEndKnown()
+        AcknowledgedLog acknowledged = AcknowledgedLog.read(damaged, self);
+        return !damaged.isCurrent(acknowledged.promised()) || !acknowledged.isEndKnown()
                 ? null
                 : new DirectoryRepair(files, stores, self, algorithm, acknowledged);
     }

@@ -50,10 +50,10 @@ public final class LossyRepair {
     public @Nullable RepairResult attempt(List<RepairSource> sources, Zxid applied, Consumer<String> report)
             throws IOException {
         DamagedJournal damaged = new DamagedJournal(files);
-        if (!damaged.isCurrent()) {
+        AcknowledgedLog acknowledged = AcknowledgedLog.read(damaged, self);
+        if (!damaged.isCurrent(acknowledged.promised())) {
             return null;
         }
-        AcknowledgedLog acknowledged = AcknowledgedLog.read(damaged, self);
         List<StateCopy> copies = DirectoryRepair.statesOf(sources);
         List<Candidate> candidates = longest(copies, acknowledged, sources);
         if (candidates.isEmpty() || !candidates.get(0).end().isAfter(applied)) {

@@ -92,7 +92,7 @@ public final class RepairResult {
     }
 
     private boolean isStillValid(JournalRecovery found) throws IOException {
-        return new DamagedJournal(files).isCurrent()
+        return new DamagedJournal(files).isCurrent(acknowledged.promised())
                 && found.damageFound() == null
                 && found.membership() == Membership.LEARNER
                 && (!complete

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalScan;
 import io.fluxkeeper.core.journal.TestJournal;
@@ -145,6 +146,42 @@ class DamagedDirectoryTest {
     @Test
     void repairIsNotInstalledIfMembershipChangedMeanwhile() throws IOException {
         assertNotInstalledAfter(memory -> memory.with(JointConfig.initial(List.of(intact.id))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ZAB, false", "ZAB, true", "MULTI_PAXOS, false", "MULTI_PAXOS, true"})
+    void aPeerThatLearnsOfItsLeadersChangeOfVotersIsStillRepaired(Algorithm algorithm, boolean committed)
+            throws IOException {
+        damaged.algorithm = algorithm;
+        intact.algorithm = algorithm;
+        JointConfig before = JointConfig.initial(MEMBERS);
+        VoterSet next = before.committed().next(1, new TreeSet<>(List.of(damaged.id, intact.id)));
+        JointConfig learned = committed ? before.commit(next) : before.enterJoint(next);
+        damaged.fill();
+        intact.fill();
+        try (StartedPeer peer = damaged.start(false)) {
+            peer.append(new DurableRecord.MembershipUpdate(peer.log().memory().with(before)));
+        }
+
+        RepairResult repaired = Objects.requireNonNull(damagedAndRepairedWhile(peer -> {
+            peer.append(new DurableRecord.MembershipUpdate(peer.log().memory().with(learned)));
+            assertThat(repair()).isNotNull();
+        }));
+
+        assertThat(repaired.install(TestJournal.SMALL)).isTrue();
+        try (StartedPeer peer = damaged.start(false)) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.FOUNDED);
+            assertThat(peer.log().memory().members()).isEqualTo(learned);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repairIsNotInstalledAfterAnUnsafeRecovery(boolean changedSince) throws IOException {
+        VoterSet forced = VoterSet.forced(intact.id, 1_001);
+        VoterSet voters = changedSince ? forced.next(1_001, new TreeSet<>(MEMBERS)) : forced;
+
+        assertNotInstalledAfter(memory -> memory.with(new JointConfig(voters, List.of())));
     }
 
     @Test
