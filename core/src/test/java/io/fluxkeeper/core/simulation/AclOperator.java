@@ -56,9 +56,9 @@ final class AclOperator {
         this.atWork = simulation.has(Scenario.ACLS);
     }
 
-    /** Whether ACLs are enforced. */
-    boolean isAtWork() {
-        return atWork;
+    /** In a run with an upgrade, ACLs are enforced from the raise of the semantics version on. */
+    boolean enforcesFromTheStart() {
+        return atWork && !simulation.has(Scenario.UPGRADES);
     }
 
     /** The number of reads denied. */
@@ -67,11 +67,11 @@ final class AclOperator {
     }
 
     EnsembleSettings founding(EnsembleSettings settings) {
-        return atWork ? settings.with(new TreeMap<>(Map.of("enforceAcls", 1L))) : settings;
+        return enforcesFromTheStart() ? settings.with(new TreeMap<>(Map.of("enforceAcls", 1L))) : settings;
     }
 
     void tick() {
-        if (!atWork) {
+        if (!atWork || !simulation.operator().isRaised()) {
             return;
         }
         if (!simulation.isHealing() && random.nextInt(6) == 0) {

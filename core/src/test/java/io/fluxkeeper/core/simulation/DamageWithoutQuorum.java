@@ -35,6 +35,7 @@ final class DamageWithoutQuorum {
     private final Simulation simulation;
     private final SplittableRandom random;
     private final boolean enabled;
+    private final List<String> olderBlocks = new ArrayList<>();
     private boolean running;
     private byte[] deletedBlob = {};
 
@@ -54,21 +55,30 @@ final class DamageWithoutQuorum {
             return true;
         }
         running = true;
+        simulation.faults().resume(); // otherwise the stopped peers would restart at once
+        int truncations = simulation.model().truncations();
         await("all peers serve", this::allServe);
         List<SimulatedPeer> senders = new ArrayList<>(simulation.peers());
+        if (simulation.scenarios().areMixed()) { // there is a past already, and the laggard will have a copy of it
+            awaitCheckpoints(senders);
+            for (StateTable table : List.of(StateTable.UNDO, StateTable.CHANGES)) {
+                olderBlocks.addAll(blocksOf(senders.get(0), table));
+            }
+        }
         SimulatedPeer laggard = stopOneOf(senders);
         await("the others serve", this::allServe);
         writePast(senders);
-        await(
-                "a checkpoint",
-                () -> senders.stream()
-                        .allMatch(
-                                peer -> peer.applied().equals(simulation.model().last()) && peer.checkpointIfQuiet()));
+        awaitCheckpoints(senders);
         senders.forEach(peer -> peer.input(new Input.Checkpointed(peer.applied())));
         while (senders.size() > simulation.peers().size() / 2) {
             stopOneOf(senders);
         }
-        StateTable table = anyOf(List.of(StateTable.UNDO, StateTable.CHANGES, StateTable.VALUES));
+        // A lost blob leaves the journals damaged, and the scenarios that follow need sound disks.
+        boolean last = !simulation.has(Scenario.LOST_ROW) && !simulation.has(Scenario.UNSAFE_RECOVERIES);
+        StateTable table = anyOf(
+                last
+                        ? List.of(StateTable.UNDO, StateTable.CHANGES, StateTable.VALUES)
+                        : List.of(StateTable.UNDO, StateTable.CHANGES));
         damage(senders, table);
         if (table != StateTable.VALUES && senders.size() == 1 && random.nextInt(3) == 0) {
             restartGracefully(senders.get(0));
@@ -78,18 +88,32 @@ final class DamageWithoutQuorum {
         write(List.of(laggard), new byte[0]);
         await(
                 "the lost undo block is dropped",
-                () -> table != StateTable.UNDO || simulation.model().truncations() > 0);
+                () -> table != StateTable.UNDO || simulation.model().truncations() > truncations);
         simulation.peers().stream()
                 .filter(peer -> !peer.isUp())
                 .forEach(peer -> simulation.faults().restart(peer.id, 1));
-        await(
-                "the minority rejoins",
-                () -> simulation.peersUp().equals(simulation.peers())
-                        && allServe()
-                        && simulation.peers().stream()
-                                .noneMatch(peer -> peer.transfers().store().isDamaged()));
+        await("the minority rejoins", this::areAllRepaired);
+        if (simulation.scenarios().areMixed()) { // a later restart must not find a copy that no snapshot has read
+            simulation.faults().end();
+            senders.forEach(peer -> peer.trying(peer.transfers()::scrub));
+            await("the scrubbed peers are repaired", this::areAllRepaired);
+        }
         running = false;
         return table != StateTable.VALUES;
+    }
+
+    private void awaitCheckpoints(List<SimulatedPeer> peers) {
+        await(
+                "a checkpoint",
+                () -> peers.stream()
+                        .allMatch(
+                                peer -> peer.applied().equals(simulation.model().last()) && peer.checkpointIfQuiet()));
+    }
+
+    private static List<String> blocksOf(SimulatedPeer peer, StateTable table) {
+        return peer.disk().states().keys(peer.transfers().store().fileName(), table).stream()
+                .filter(key -> StateTable.ofBlock(key) == table)
+                .toList();
     }
 
     private SimulatedPeer stopOneOf(List<SimulatedPeer> peers) {
@@ -110,7 +134,8 @@ final class DamageWithoutQuorum {
     }
 
     private void writePast(List<SimulatedPeer> peers) {
-        for (int i = 0; i < VALUES; i++) {
+        long count = VALUES * simulation.operator().undoBytesMax() / SimulationOptions.UNDO_BYTES_MAX;
+        for (int i = 0; i < count; i++) {
             byte[] value = new byte[i % BLOB_EVERY == 0 ? BlobRef.LENGTH_MIN : BlobRef.LENGTH_MIN / 2];
             random.nextBytes(value);
             deletedBlob = i % BLOB_EVERY == 0 ? value : deletedBlob;
@@ -145,17 +170,18 @@ final class DamageWithoutQuorum {
             peers.forEach(peer -> simulation.corruption().damage(deletedBlob, peer));
             return;
         }
-        SimulatedPeer first = peers.get(0);
-        List<String> blocks = first
-                .disk()
-                .states()
-                .keys(first.transfers().store().fileName(), table)
-                .stream()
-                .filter(key -> StateTable.ofBlock(key) == table)
-                .toList();
+        List<String> blocks = new ArrayList<>(blocksOf(peers.get(0), table));
+        blocks.removeAll(olderBlocks);
         String key = anyOf(blocks.subList(blocks.size() / 3, 2 * blocks.size() / 3));
         peers.forEach(
                 peer -> peer.disk().states().flipBit(peer.transfers().store().fileName(), table, key));
+    }
+
+    private boolean areAllRepaired() {
+        return simulation.peersUp().equals(simulation.peers())
+                && allServe()
+                && simulation.peers().stream()
+                        .noneMatch(peer -> peer.transfers().store().isDamaged());
     }
 
     private boolean allServe() {

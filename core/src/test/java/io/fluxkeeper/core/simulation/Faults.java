@@ -371,6 +371,11 @@ final class Faults {
         bringBack();
     }
 
+    /** Continues the fault phase after {@link #end}. */
+    void resume() {
+        over = false;
+    }
+
     /** After healing, runs the race in which the leader applies entries later than its followers. */
     void slowLeader() {
         races.slowLeader();

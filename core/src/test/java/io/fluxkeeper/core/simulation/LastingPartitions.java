@@ -5,10 +5,13 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Connectivity;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.simulation.check.Majorities;
 import io.fluxkeeper.core.simulation.check.Violation;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -54,9 +57,7 @@ final class LastingPartitions {
                 .filter(peer -> !peer.isDamaged() && peer.disk().membership() == Membership.FOUNDED)
                 .map(peer -> peer.id)
                 .toList();
-        boolean possible = voters.stream()
-                .anyMatch(peer ->
-                        graph.neighbours(peer).stream().filter(voters::contains).count() >= graph.peers() / 2);
+        boolean possible = voters.stream().anyMatch(peer -> reachesQuorum(peer, voters));
         for (int ticks = 0; !committed; ticks++) {
             if (ticks == COMMIT_TICKS_MAX) {
                 if (possible) {
@@ -71,6 +72,16 @@ final class LastingPartitions {
             simulation.oneTick();
             simulation.faults().bringBack();
         }
+    }
+
+    /** The voters may still be changing, so the peer must be able to lead every voter set that is in use or wanted. */
+    private boolean reachesQuorum(PeerId peer, List<PeerId> voters) {
+        List<VoterSet> sets = new ArrayList<>(simulation.writtenMembers().voterSets());
+        sets.add(VoterSet.initial(simulation.ids()));
+        List<PeerId> reached = voters.stream()
+                .filter(other -> other.equals(peer) || graph.links(peer, other))
+                .toList();
+        return sets.stream().allMatch(set -> set.peers().contains(peer)) && Majorities.areReached(sets, reached);
     }
 
     /** Opening a session is a write. */

@@ -56,6 +56,12 @@ final class LostRow {
             return;
         }
         SimulatedPeer chosen = peers.get(random.nextInt(peers.size()));
+        if (simulation.acceptedLoss().removeStaleFlags()) { // a flag that was already used needs one start without it
+            simulation.faults().restart(chosen.id, 1);
+            for (int i = 0; i < WAIT_TICKS; i++) {
+                tick();
+            }
+        }
         simulation.acceptedLoss().acceptAt(chosen.id);
         simulation.faults().restart(chosen.id, 1);
         await(() -> peers.stream().allMatch(LostRow::isSettled) || hasDiverged(chosen));
@@ -69,6 +75,7 @@ final class LostRow {
             before.remove(victim);
         }
         requireOnAllPeers(HEALS, before);
+        simulation.acceptedLoss().salvaged();
     }
 
     private void requireOnAllPeers(String checker, SortedSet<String> expected) {

@@ -1,7 +1,10 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalScan;
@@ -17,21 +20,25 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Before the other faults begin, kills all peers under load and damages their state files and journals, leaving one
- * intact copy of each row and entry. No leader is left to send a snapshot, and the ensemble must recover without an
- * operator.
+ * Kills all peers under load and damages their state files and journals, leaving one intact copy of each row and entry.
+ * No leader is left to send a snapshot, and the ensemble must recover without an operator. This happens before the other
+ * faults begin, or in a mixed run among them, while the other operators are at work.
  */
 final class MajorityDamage {
 
     private static final String CHECKER = "damage heals";
     private static final int ROUNDS = 3;
     private static final int TICKS_MAX = 1_500;
+    private static final int STRIKE_TICKS = 200;
+    private static final int SOUND_TICKS_MAX = 100;
     private static final Zxid ANY = new Zxid(Long.MAX_VALUE);
 
     private final Simulation simulation;
     private final SplittableRandom random;
     private final boolean enabled;
     private boolean quiet;
+    private boolean underRepair;
+    private int strikes;
 
     MajorityDamage(Simulation simulation, long seed) {
         this.simulation = simulation;
@@ -62,6 +69,68 @@ final class MajorityDamage {
         }
     }
 
+    /** Whether the ensemble has yet to recover from a strike. */
+    boolean isUnderRepair() {
+        return underRepair;
+    }
+
+    /** Runs one tick of the fault phase. The ordinary faults pause for a strike, which would not be recoverable among them. */
+    void cause() {
+        if (!enabled || !simulation.scenarios().areMixed() || strikes == ROUNDS || random.nextInt(STRIKE_TICKS) != 0) {
+            return;
+        }
+        simulation.faults().end();
+        for (int i = 0; i < SOUND_TICKS_MAX && !areDisksSound(); i++) {
+            simulation.oneTick();
+            simulation.faults().bringBack();
+        }
+        if (areDisksSound() && !simulation.acceptedLoss().isParted()) {
+            strike();
+        }
+        simulation.faults().resume();
+    }
+
+    /** After healing, strikes if the fault phase gave no opportunity. */
+    void strikeUnlessDone() {
+        if (enabled && strikes == 0) {
+            strike();
+            simulation.runUntilDone("after damage to all peers", List.of());
+        }
+    }
+
+    private void strike() {
+        strikes++;
+        underRepair = true;
+        simulation.trace().event("phase", 23, () -> "all peers are killed and damaged");
+        simulation.network().heal();
+        try {
+            damage();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        simulation.restoreMembers();
+        awaitHealed();
+        underRepair = false;
+    }
+
+    private boolean areDisksSound() {
+        return simulation.peers().stream()
+                .allMatch(
+                        peer -> peer.isUp() && !peer.isDamaged() && peer.disk().membership() == Membership.FOUNDED);
+    }
+
+    /**
+     * The peers that can repair each other, and among which the intact copies must therefore be. A removed peer gets no
+     * link, and the first releases take no part in repairs.
+     */
+    private List<SimulatedPeer> targets() {
+        List<VoterSet> sets = simulation.writtenMembers().voterSets();
+        return simulation.peers().stream()
+                .filter(peer -> simulation.operator().knows(peer.id) >= SemanticsVersion.REPAIR)
+                .filter(peer -> sets.stream().allMatch(set -> set.peers().contains(peer.id)))
+                .toList();
+    }
+
     /** Stops the clients permanently, once all peers have the same checkpoint. */
     void settle() {
         try {
@@ -73,24 +142,26 @@ final class MajorityDamage {
     }
 
     private void damage() throws IOException {
-        List<SimulatedPeer> peers = simulation.peers();
         boolean sameCheckpoint = random.nextInt(3) == 0;
         if (sameCheckpoint) {
+            simulation.restoreMembers(); // a peer with a wrong flag may never catch up
             checkpointAll();
         }
         boolean power = random.nextInt(4) == 0;
-        for (SimulatedPeer peer : peers) {
-            simulation.faults().crash(peer.id, power);
-            peer.markDamaged();
+        List<SimulatedPeer> peers = targets();
+        simulation.ids().forEach(id -> simulation.faults().crash(id, power));
+        peers.forEach(SimulatedPeer::markDamaged);
+        if (peers.isEmpty()) {
+            return;
         }
         if (sameCheckpoint) {
-            damageDifferentRows();
+            damageDifferentRows(peers);
         } else if (power || random.nextBoolean()) {
-            damageAllStatesButOne();
+            damageAllStatesButOne(peers);
         }
         if (!power) { // otherwise damage at the end of a journal can look like a torn write
             for (SimulatedPeer peer : peers) {
-                damageJournal(peer);
+                damageJournal(peer, peers);
             }
         }
     }
@@ -99,17 +170,17 @@ final class MajorityDamage {
         quiet = true;
         await(
                 "a quiet moment",
-                () -> simulation.peers().stream()
-                        .allMatch(
-                                peer -> peer.applied().equals(simulation.model().last()) && peer.checkpointIfQuiet()));
+                () -> targets().stream()
+                        .allMatch(peer -> peer.isUp()
+                                && peer.applied().equals(simulation.model().last())
+                                && peer.checkpointIfQuiet()));
         quiet = false;
-        for (SimulatedPeer peer : simulation.peers()) {
+        for (SimulatedPeer peer : targets()) {
             peer.disk().trim(peer.applied()); // with the whole log, a repair needs no rows
         }
     }
 
-    private void damageDifferentRows() throws IOException {
-        List<SimulatedPeer> peers = simulation.peers();
+    private void damageDifferentRows(List<SimulatedPeer> peers) throws IOException {
         for (StateTable table : StateTable.STORED) {
             VersionedStateFiles first = peers.get(0).disk().states();
             for (String key : first.keys(first.names().get(0), table)) {
@@ -126,13 +197,13 @@ final class MajorityDamage {
     }
 
     /** Checkpoints differ, so a row may have no second copy. The peer with the longest log keeps its state. */
-    private void damageAllStatesButOne() throws IOException {
-        SimulatedPeer spared = simulation.peers().get(0);
-        for (SimulatedPeer peer : simulation.peers()) {
+    private void damageAllStatesButOne(List<SimulatedPeer> peers) throws IOException {
+        SimulatedPeer spared = peers.get(0);
+        for (SimulatedPeer peer : peers) {
             spared = endOf(peer).isAfter(endOf(spared)) ? peer : spared;
         }
         VersionedStateFiles.Damage[] ways = VersionedStateFiles.Damage.values();
-        for (SimulatedPeer peer : simulation.peers()) {
+        for (SimulatedPeer peer : peers) {
             VersionedStateFiles states = peer.disk().states();
             VersionedStateFiles.Damage way = ways[random.nextInt(ways.length)];
             if (peer != spared && states.damage(states.names().get(0), way, random)) {
@@ -150,10 +221,10 @@ final class MajorityDamage {
     /**
      * Reverts a bit flip that would destroy the last copy of an entry, or the header that marks the end of the journal.
      */
-    private void damageJournal(SimulatedPeer peer) throws IOException {
+    private void damageJournal(SimulatedPeer peer, List<SimulatedPeer> peers) throws IOException {
         FaultyFiles files = peer.disk().files();
         List<String> segments = JournalScan.segments(files);
-        Set<Zxid> before = allEntries();
+        Set<Zxid> before = allEntries(peers);
         for (int flips = random.nextInt(4); flips > 0; flips--) {
             String segment = segments.get(random.nextInt(segments.size()));
             int used = peer.disk().usedBytes(segment);
@@ -163,8 +234,7 @@ final class MajorityDamage {
             int position = random.nextInt(used);
             int bit = random.nextInt(8);
             files.flipBit(segment, position, bit);
-            if (allEntries().equals(before)
-                    && AcknowledgedLog.read(files, peer.id).isEndKnown()) {
+            if (allEntries(peers).equals(before) && isEndKnown(AcknowledgedLog.read(files, peer.id))) {
                 peer.event(position, () -> "'s disk: " + segment + " has a bit flipped at " + position);
             } else {
                 files.flipBit(segment, position, bit);
@@ -172,9 +242,14 @@ final class MajorityDamage {
         }
     }
 
-    private Set<Zxid> allEntries() throws IOException {
+    /** Before semantics version 6, the sync marker does not record the last Multi-Paxos vote: a documented limit. */
+    private boolean isEndKnown(AcknowledgedLog log) {
+        return log.isEndKnown() && (simulation.algorithm() == Algorithm.ZAB || log.highestVote() != null);
+    }
+
+    private static Set<Zxid> allEntries(List<SimulatedPeer> peers) throws IOException {
         Set<Zxid> all = new TreeSet<>();
-        for (SimulatedPeer peer : simulation.peers()) {
+        for (SimulatedPeer peer : peers) {
             all.addAll(entriesOf(peer));
         }
         return all;

@@ -78,16 +78,40 @@ final class MembershipOperator {
     }
 
     private Member member(PeerId peer, boolean votes) {
-        return new Member("peer" + peer + "-" + moves, 1, 2, votes);
+        String host = simulation.has(Scenario.RELOCATIONS)
+                ? simulation.relocations().hostOf(peer)
+                : "peer" + peer + "-" + moves;
+        return new Member(host, 1, 2, votes);
+    }
+
+    /** Whether this operator has taken charge of the member list. */
+    boolean ownsList() {
+        return wanted != null;
+    }
+
+    /** Called when all peers have moved to new addresses. */
+    void moved() {
+        if (wanted != null) {
+            TreeMap<PeerId, Member> members = new TreeMap<>();
+            wanted.peers().forEach((peer, before) -> members.put(peer, member(peer, before.votes())));
+            wanted = new MemberList(members);
+            due = true;
+        }
     }
 
     /** Called when a peer adopts a configuration; often crashes the peer at that point. */
     void knows(PeerId peer, JointConfig members) {
         told.put(peer, members);
+        // A change that the flags of OperatorMistakes cause does not wait for newcomers; that takes a member list.
+        boolean byFlags = simulation.has(Scenario.OPERATOR_MISTAKES)
+                && simulation.model().node(MemberList.PATH, simulation.model().last()) == null;
+        if (byFlags) {
+            seen.addAll(members.proposed());
+        }
         if (atWork) {
             members.proposed().stream().filter(seen::add).forEach(begun -> requireNear(begun, members.committed()));
         }
-        if (atWork && !members.proposed().isEmpty() && !simulation.isHealing() && random.nextInt(4) == 0) {
+        if (atWork && !members.proposed().isEmpty() && simulation.allowsChanges() && random.nextInt(4) == 0) {
             simulation.faults().loseDuringChange(peer, random);
         }
     }
@@ -114,11 +138,11 @@ final class MembershipOperator {
         notePromises();
         founded = founded
                 || simulation.peers().stream().allMatch(peer -> peer.disk().membership() == Membership.FOUNDED);
-        if (founded && !simulation.isHealing() && random.nextInt(60) == 0) {
+        if (founded && simulation.allowsChanges() && simulation.operator().isRaised() && random.nextInt(60) == 0) {
             changeMind();
         }
         boolean again =
-                simulation.isHealing() && !areAllBack() && random.nextInt(10) == 0; // an older list may have won
+                !simulation.allowsChanges() && !areAllBack() && random.nextInt(10) == 0; // an older list may have won
         MemberList list = wanted;
         if (list != null && (again || due && random.nextInt(5) == 0)) {
             write(list);
@@ -210,6 +234,15 @@ final class MembershipOperator {
         }
     }
 
+    /** The voter sets that any peer uses or has stored, in every kind of run. */
+    List<VoterSet> voterSets() {
+        return Stream.concat(
+                        told.values().stream(),
+                        simulation.peers().stream().flatMap(each -> each.disk().members().stream()))
+                .flatMap(members -> Majorities.demanded(List.of(members)).stream())
+                .toList();
+    }
+
     /** Whether the other peers are a majority of every voter set that is in use or may be proposed. */
     boolean canSpare(PeerId peer) {
         if (!atWork) {
@@ -217,12 +250,9 @@ final class MembershipOperator {
         }
         List<PeerId> others = new ArrayList<>(simulation.ids());
         others.remove(peer);
-        Stream<VoterSet> known = Stream.concat(
-                        told.values().stream(),
-                        simulation.peers().stream().flatMap(each -> each.disk().members().stream()))
-                .flatMap(members -> Majorities.demanded(List.of(members)).stream());
+
         return Majorities.areReached(
-                Stream.of(known, comeUp.stream(), Stream.of(VoterSet.initial(simulation.ids())))
+                Stream.of(voterSets().stream(), comeUp.stream(), Stream.of(VoterSet.initial(simulation.ids())))
                         .flatMap(sets -> sets)
                         .toList(),
                 others);

@@ -45,12 +45,17 @@ final class OperatorMistakes {
     private final Set<VoterSet> begun = new HashSet<>();
     private int restored;
     private boolean founded;
+    private boolean mistaken;
 
     OperatorMistakes(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 37);
         this.atWork = simulation.has(Scenario.OPERATOR_MISTAKES);
-        if (atWork && seed % BEGINS_ALONE == 0) {
+        // A restored peer never joins an existing ensemble, and the first release cannot grow one safely.
+        if (atWork
+                && seed % BEGINS_ALONE == 0
+                && !simulation.has(Scenario.RESTORES)
+                && !simulation.has(Scenario.UPGRADES)) {
             PeerId first = new PeerId(1);
             wrongLines.put(first, new TreeSet<>(List.of(first)));
         }
@@ -74,7 +79,7 @@ final class OperatorMistakes {
         settled.add(members.committed());
         boolean changes =
                 !members.proposed().isEmpty() && begun.add(members.proposed().get(0));
-        if (changes && !simulation.isHealing() && random.nextBoolean()) {
+        if (changes && simulation.allowsChanges() && random.nextBoolean()) {
             simulation.faults().loseDuringChange(peer, random);
         }
     }
@@ -84,6 +89,11 @@ final class OperatorMistakes {
         return settled.size();
     }
 
+    /** Whether a peer has been started with an incomplete list, or rolled back. */
+    boolean hasBegun() {
+        return mistaken;
+    }
+
     /** The number of backups restored over newer data. */
     int restored() {
         return restored;
@@ -91,17 +101,17 @@ final class OperatorMistakes {
 
     /** Whether an operator mistake caused the directory to be rejected; if so, corrects the mistake. */
     boolean isCorrected(PeerId peer, DataDirectoryException refused) {
-        boolean mistaken = String.valueOf(refused.getMessage()).contains("belongs to an ensemble of the peers")
+        boolean explained = String.valueOf(refused.getMessage()).contains("belongs to an ensemble of the peers")
                 && wrongLines.remove(peer) != null;
-        if (mistaken) {
+        if (explained) {
             simulation.peer(peer).event(11, () -> "is refused: " + refused.getMessage());
         }
-        return mistaken;
+        return explained;
     }
 
     /** Runs one tick, in any phase. */
     void tick() {
-        if (!atWork || simulation.isHealing()) {
+        if (!atWork || !simulation.allowsChanges()) {
             return;
         }
         founded = founded
@@ -159,13 +169,17 @@ final class OperatorMistakes {
      * directory and an incomplete list it would bootstrap a new ensemble.
      */
     private void startAgain(SimulatedPeer peer) {
-        if (!peer.isUp() || peer.isDamaged() || peer.disk().membership() != Membership.FOUNDED) {
+        if (!peer.isUp()
+                || peer.isDamaged()
+                || peer.disk().membership() != Membership.FOUNDED
+                || !simulation.operator().isUpgraded(peer.id)) {
             return;
         }
         simulation.faults().restart(peer.id, 1 + random.nextInt(4));
         wrongLines.remove(peer.id);
         if (wanted.contains(peer.id)) {
             wrongLines.put(peer.id, wanted);
+            mistaken = true;
         }
         if (random.nextInt(3) == 0) {
             backups.put(peer.id, copyOf(peer));
@@ -181,12 +195,14 @@ final class OperatorMistakes {
     }
 
     /**
-     * Restores a backup only if the rollback is detectable: every other peer must remember a later boot of that peer
+     * Restores a backup only if the rollback is detectable: every other peer must be upgraded and
+     * remember a later boot of that peer
      * than the backup does, and the backup must not date from a time when the peer was the only voter.
      */
     private boolean restoreBackup(SimulatedPeer peer) {
         SimulatedDisk.Copy backup = backups.get(peer.id);
         if (backup == null
+                || !simulation.ids().stream().allMatch(simulation.operator()::isUpgraded)
                 || decidesAlone(peer.id, backup)
                 || !peer.isUp()
                 || !simulation.faults().othersAreSound(peer)) {
@@ -204,6 +220,7 @@ final class OperatorMistakes {
         backups.remove(peer.id);
         peer.setBackDisk(backup);
         restored++;
+        mistaken = true;
         return true;
     }
 

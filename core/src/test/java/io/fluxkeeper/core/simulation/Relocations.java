@@ -77,10 +77,16 @@ final class Relocations {
         return members;
     }
 
+    /** The host of that peer's proper address. */
+    String hostOf(PeerId peer) {
+        return member("site" + site, peer).host();
+    }
+
     /** The flags with which that peer is started next. */
     Ensemble flagsOf(PeerId self) {
         NavigableMap<PeerId, String> addresses = new TreeMap<>();
-        for (PeerId peer : shortFlags.getOrDefault(self, Set.copyOf(simulation.ids()))) {
+        for (PeerId peer :
+                shortFlags.getOrDefault(self, Set.copyOf(simulation.mistakes().lineOf(self)))) {
             addresses.put(
                     peer,
                     member(self.equals(copy) ? TEST_SITE : "site" + site, peer).address());
@@ -134,10 +140,12 @@ final class Relocations {
             return;
         }
         deliverClaims();
-        if (simulation.isHealing()) {
+        if (!simulation.allowsChanges()) {
             return;
         }
-        if (random.nextInt(ASK_AGAIN_TICKS) == 0) {
+        if (random.nextInt(ASK_AGAIN_TICKS) == 0
+                && simulation.operator().isRaised()
+                && !simulation.writtenMembers().ownsList()) {
             write(members(), reply -> {});
         }
         if (random.nextInt(400) == 0) {
@@ -168,6 +176,7 @@ final class Relocations {
         shortFlags.clear();
         simulation.trace().event("operator", site, () -> "moves all peers to site " + site);
         simulation.ids().forEach(this::restart);
+        simulation.writtenMembers().moved();
     }
 
     private void toggleCopy() {

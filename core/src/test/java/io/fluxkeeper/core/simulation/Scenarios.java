@@ -1,9 +1,12 @@
 package io.fluxkeeper.core.simulation;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 
 /**
  * The scenarios of one run.
@@ -11,11 +14,43 @@ import java.util.Set;
  * @param baseSeed the seed of the run's random streams; adding blobs or recipes to a seed does not change it
  */
 record Scenarios(long baseSeed, Set<Scenario> all) {
+    /** Each seed from this one on draws two or three scenarios, and any of the {@link #WORKLOADS}. */
+    static final long FIRST_MIXED_SEED = 40_000_000;
+
+    /** The pairs that no run has, each with its reason. */
+    static final Map<Set<Scenario>, String> INCOMPATIBLE = Map.of();
+
+    /** These only change what the clients send, so they do not count among a mixed run's two or three. */
+    static final Set<Scenario> WORKLOADS =
+            Collections.unmodifiableSet(EnumSet.of(Scenario.RICH_WRITES, Scenario.BLOBS, Scenario.RECIPES));
+
+    private static final int WORKLOAD_ONE_IN = 3;
+
     Scenarios {
         all = Collections.unmodifiableSet(all);
     }
 
     static Scenarios of(long seed) {
+        return seed >= FIRST_MIXED_SEED ? drawn(seed) : ofRange(seed);
+    }
+
+    private static Scenarios drawn(long seed) {
+        SplittableRandom random = new SplittableRandom(~seed * 79);
+        List<Scenario> candidates = new ArrayList<>(List.of(Scenario.values()));
+        candidates.removeAll(WORKLOADS);
+        Set<Scenario> all = EnumSet.noneOf(Scenario.class);
+        for (int left = 2 + random.nextInt(2); left > 0; left--) {
+            Scenario next = candidates.remove(random.nextInt(candidates.size()));
+            candidates.removeIf(other -> INCOMPATIBLE.containsKey(Set.of(next, other)));
+            all.add(next);
+        }
+        WORKLOADS.stream()
+                .filter(workload -> random.nextInt(WORKLOAD_ONE_IN) == 0)
+                .forEach(all::add);
+        return new Scenarios(seed, all);
+    }
+
+    private static Scenarios ofRange(long seed) {
         Set<Scenario> all = EnumSet.noneOf(Scenario.class);
         long base = seed;
         for (Scenario added : List.of(Scenario.RECIPES, Scenario.BLOBS)) {
@@ -38,6 +73,11 @@ record Scenarios(long baseSeed, Set<Scenario> all) {
             all.add(Scenario.MAJORITY_DAMAGE);
         }
         return new Scenarios(base, all);
+    }
+
+    /** Whether the scenarios were drawn. Those that would otherwise open the run then act among or after the others. */
+    boolean areMixed() {
+        return baseSeed >= FIRST_MIXED_SEED;
     }
 
     boolean has(Scenario scenario) {

@@ -171,7 +171,7 @@ final class Simulation {
         grayFailures = new GrayFailures(this, seed);
         operator = new UpgradeOperator(this, seed);
         permissions = new AclOperator(this, seed);
-        model = new Model(operator.foundingVersion(), permissions.isAtWork());
+        model = new Model(operator.foundingVersion(), permissions.enforcesFromTheStart());
         mistakes = new OperatorMistakes(this, seed);
         writtenMembers = new MembershipOperator(this, seed);
         relocations = new Relocations(this, seed);
@@ -247,88 +247,135 @@ final class Simulation {
         try {
             peers.values().forEach(SimulatedPeer::start);
             stalledLinks.runIdle();
-            if (!damageWithoutQuorum.run()) {
-                return result();
+            if (scenarios.areMixed()) {
+                runMixed();
+            } else {
+                runSingle();
             }
-            majorityDamage.run();
-            if (has(Scenario.LOST_ROW) && peers.size() > 1) {
-                majorityDamage.settle();
-                new LostRow(this, seed).run();
-                return result();
-            }
-            for (long end = tick + options.faultTicks(); tick < end; ) {
-                oneTick();
-                faults.cause();
-                grayFailures.cause();
-                stalledLinks.cause();
-                runningDamage.causeFalseAlarm();
-            }
-            healing = true;
-            clients.forEach(client -> client.fallSilent(0));
-            faults.end();
-            operator.end();
-            mistakes.end();
-            writtenMembers.end();
-            relocations.end();
-            if (acceptedLoss.isAtWork()) {
-                trace.event("phase", 7, () -> "peers are parted, and the operator accepts what is lost");
-                acceptedLoss.partAndMeet();
-                return result();
-            }
-            if (has(Scenario.LASTING_PARTITIONS)) {
-                new LastingPartitions(this, seed).run();
-                network.heal();
-            }
-            List<PeerId> broken = faults.leaveBroken();
-            trace.event("phase", 2, () -> "the faults end, but for peers " + broken);
-            runUntilDone("with peers " + broken + " broken", broken);
-            network.heal();
-            trace.event("phase", 3, () -> "all is healed");
-            runUntilDone("with all healed", List.of());
-            if (options.slowLeader()) {
-                trace.event("phase", 4, () -> "a client writes behind a slow leader");
-                faults.slowLeader();
-                runUntilDone("behind a slow leader", List.of());
-            }
-            if (options.lateWord()) {
-                trace.event("phase", 5, () -> "a client speaks while its session ends");
-                faults.lateWord();
-                runUntilDone("behind the end of a session", List.of());
-            }
-            if (grayFailures.isEnabled()) {
-                trace.event("phase", 20, () -> "disks hang, and leaders are slow");
-                grayFailures.runScenario();
-                for (SimulatedPeer peer : peers.values()) { // otherwise a peer would stall during the final reads
-                    for (long end = tick + LIVENESS_TICKS; peer.endSlowSyncs() && tick < end; ) {
-                        oneTick();
-                    }
-                }
-                oneTick(); // a peer judges its last fsync in the next tick
-                runUntilDone("after gray failures", List.of());
-            }
-            if (relocations.isAtWork()) {
-                relocations.afterHealing();
-                runUntilDone("after the operator's mistakes", List.of());
-            }
-            if (seed % OTHER_HISTORIES == 0) {
-                trace.event("phase", 6, () -> "clients of a service come that was emptied, or restored from a copy");
-                survivors.comeFrom(otherHistory());
-            }
-            if (hasLargeValues()) {
-                trace.event("phase", 8, () -> "values are damaged at several peers at once");
-                corruption.run();
-                runUntilDone("after damage at several peers", List.of());
-            }
-            runningDamage.run();
-            peers.values().forEach(this::readEverything);
-            checkers.ended();
-            peers.values().forEach(SimulatedPeer::audit);
         } catch (Invariant.Broken e) {
             throw violation("replica invariant", e);
         } catch (RuntimeException e) {
             throw violation("defect", e);
         }
         return result();
+    }
+
+    /** A scenario that needs a sound ensemble opens the run. */
+    private void runSingle() {
+        if (!damageWithoutQuorum.run()) {
+            return;
+        }
+        majorityDamage.run();
+        if (has(Scenario.LOST_ROW)) {
+            loseRow();
+            return;
+        }
+        injectFaults();
+        if (acceptedLoss.isAtWork()) {
+            acceptedLoss.partAndMeet();
+        } else {
+            heal();
+            verify();
+        }
+    }
+
+    /** The scenarios that lose data come last, so that the checkers judge all that the others have done. */
+    private void runMixed() {
+        injectFaults();
+        if (!acceptedLoss.isParted() && !acceptedLoss.followsTheFaults()) {
+            heal();
+            majorityDamage.strikeUnlessDone();
+            verify();
+            damageWithoutQuorum.run();
+            if (has(Scenario.LOST_ROW)) {
+                loseRow();
+            }
+        }
+        if (acceptedLoss.isAtWork()) {
+            acceptedLoss.partAndMeet();
+        }
+    }
+
+    private void injectFaults() {
+        for (int i = 0; i < options.faultTicks(); i++) {
+            oneTick();
+            faults.cause();
+            grayFailures.cause();
+            stalledLinks.cause();
+            runningDamage.causeFalseAlarm();
+            majorityDamage.cause();
+        }
+        healing = true;
+        clients.forEach(client -> client.fallSilent(0));
+        faults.end();
+        operator.end();
+        restoreMembers();
+    }
+
+    /** Makes the operators correct all flags, and ask for all peers as voters. */
+    void restoreMembers() {
+        mistakes.end();
+        writtenMembers.end();
+        relocations.end();
+    }
+
+    private void heal() {
+        if (has(Scenario.LASTING_PARTITIONS)) {
+            new LastingPartitions(this, seed).run();
+            network.heal();
+        }
+        List<PeerId> broken = faults.leaveBroken();
+        trace.event("phase", 2, () -> "the faults end, but for peers " + broken);
+        runUntilDone("with peers " + broken + " broken", broken);
+        network.heal();
+        trace.event("phase", 3, () -> "all is healed");
+        runUntilDone("with all healed", List.of());
+        if (options.slowLeader()) {
+            trace.event("phase", 4, () -> "a client writes behind a slow leader");
+            faults.slowLeader();
+            runUntilDone("behind a slow leader", List.of());
+        }
+        if (options.lateWord()) {
+            trace.event("phase", 5, () -> "a client speaks while its session ends");
+            faults.lateWord();
+            runUntilDone("behind the end of a session", List.of());
+        }
+        if (grayFailures.isEnabled()) {
+            trace.event("phase", 20, () -> "disks hang, and leaders are slow");
+            grayFailures.runScenario();
+            for (SimulatedPeer peer : peers.values()) { // otherwise a peer would stall during the final reads
+                for (long end = tick + LIVENESS_TICKS; peer.endSlowSyncs() && tick < end; ) {
+                    oneTick();
+                }
+            }
+            oneTick(); // a peer judges its last fsync in the next tick
+            runUntilDone("after gray failures", List.of());
+        }
+        if (relocations.isAtWork()) {
+            relocations.afterHealing();
+            runUntilDone("after the operator's mistakes", List.of());
+        }
+        if (seed % OTHER_HISTORIES == 0) {
+            trace.event("phase", 6, () -> "clients of a service come that was emptied, or restored from a copy");
+            survivors.comeFrom(otherHistory());
+        }
+        if (hasLargeValues()) {
+            trace.event("phase", 8, () -> "values are damaged at several peers at once");
+            corruption.run();
+            runUntilDone("after damage at several peers", List.of());
+        }
+        runningDamage.run();
+    }
+
+    private void verify() {
+        peers.values().forEach(this::readEverything);
+        checkers.ended();
+        peers.values().forEach(SimulatedPeer::audit);
+    }
+
+    private void loseRow() {
+        majorityDamage.settle();
+        new LostRow(this, seed).run();
     }
 
     private Result result() {
@@ -400,7 +447,7 @@ final class Simulation {
         events.runUntil(tick * TICK);
     }
 
-    private void runUntilDone(String when, List<PeerId> broken) {
+    void runUntilDone(String when, List<PeerId> broken) {
         long deadline = tick + LIVENESS_TICKS;
         List<SimulatedPeer> sound = new ArrayList<>(peers.values());
         sound.removeIf(peer -> broken.contains(peer.id));
@@ -690,6 +737,10 @@ final class Simulation {
         return mistakes.canSpare(peer) && writtenMembers.canSpare(peer) && relocations.canSpare(peer);
     }
 
+    MembershipOperator writtenMembers() {
+        return writtenMembers;
+    }
+
     Relocations relocations() {
         return relocations;
     }
@@ -729,6 +780,11 @@ final class Simulation {
     /** Whether the fault phase has ended. */
     boolean isHealing() {
         return healing;
+    }
+
+    /** Whether the operators may start changes. They start none while they wait for a repair. */
+    boolean allowsChanges() {
+        return !healing && !majorityDamage.isUnderRepair();
     }
 
     long tick() {

@@ -134,7 +134,7 @@ record SimulationOptions(
     }
 
     /** So small that a run seals and drops undo blocks. */
-    private static final long UNDO_BYTES_MAX = 16 << 10;
+    static final long UNDO_BYTES_MAX = 16 << 10;
 
     /** The ensemble's initial settings: the defaults, but with a small undo log and often a short change log. */
     EnsembleSettings founding(int semanticsVersion) {

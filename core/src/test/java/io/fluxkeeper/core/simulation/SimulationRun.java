@@ -35,6 +35,14 @@ final class SimulationRun {
             long expired) {
         private static final Totals NONE = new Totals(0, 0, 0, 0, 0, DamageTally.NONE, 0, 0, 0, 0, 0, 0);
 
+        static Totals of(List<Result> results) {
+            Totals totals = NONE;
+            for (Result result : results) {
+                totals = totals.plus(result);
+            }
+            return totals;
+        }
+
         private Totals plus(Result result) {
             return new Totals(
                     seeds + 1,
@@ -64,6 +72,11 @@ final class SimulationRun {
 
     /** @throws AssertionError with a report, for the first seed that violates an invariant */
     Totals run(long from, long to) throws InterruptedException {
+        return Totals.of(results(from, to));
+    }
+
+    /** Like {@link #run(long, long)}, but returns the result of each seed. */
+    List<Result> results(long from, long to) throws InterruptedException {
         ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         try {
@@ -72,12 +85,14 @@ final class SimulationRun {
                 long each = seed;
                 results.add(threads.submit(() -> run(each)));
             }
+            List<Result> done = new ArrayList<>();
             Totals totals = Totals.NONE;
             for (Future<Result> result : results) {
+                done.add(result.get());
                 totals = totals.plus(result.get());
                 progress.accept(totals);
             }
-            return totals;
+            return done;
         } catch (ExecutionException e) {
             throw new AssertionError(e.getCause().getMessage(), e.getCause());
         } finally {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Simulates an operator who leaves {@code --accept-loss} on the command line of some or all peers, and partitions long
@@ -40,7 +41,7 @@ final class UnsafeRecoveries {
     /** Whether every peer has the flag from its first start on, in which case later starts ignore it. */
     private boolean leftEverywhere;
 
-    private final Histories histories = new Histories();
+    private Histories histories = new Histories();
     private final TreeSet<PeerId> accepting = new TreeSet<>();
     private final Set<PeerId> adoptedForcedConfig = new HashSet<>();
     private boolean parted;
@@ -57,6 +58,20 @@ final class UnsafeRecoveries {
         return atWork;
     }
 
+    /**
+     * Whether the partitions follow the fault phase at once, while the other operators' changes are incomplete. They
+     * cannot if another scenario still needs a single history.
+     */
+    boolean followsTheFaults() {
+        return atWork
+                && Stream.of(
+                                Scenario.LASTING_PARTITIONS,
+                                Scenario.RUNNING_DAMAGE,
+                                Scenario.DAMAGE_WITHOUT_QUORUM,
+                                Scenario.LOST_ROW)
+                        .noneMatch(simulation::has);
+    }
+
     Histories histories() {
         return histories;
     }
@@ -71,6 +86,20 @@ final class UnsafeRecoveries {
         accepting.add(peer);
         parted = true;
         simulation.historiesPart(new Checker() {});
+    }
+
+    /** Removes a flag that was left on every command line; returns whether there was one. */
+    boolean removeStaleFlags() {
+        boolean left = leftEverywhere;
+        leftEverywhere = false;
+        return left;
+    }
+
+    /** A salvaged state follows from no earlier entry, so only what is delivered from now on can be traced. */
+    void salvaged() {
+        accepting.clear();
+        histories = new Histories();
+        simulation.historiesPart(histories);
     }
 
     /** Whether any peer has forced a new configuration. */
@@ -97,6 +126,7 @@ final class UnsafeRecoveries {
 
     /** Repeatedly stops or isolates some peers for a long time, then reconnects all. */
     void partAndMeet() {
+        simulation.trace().event("phase", 7, () -> "peers are parted, and the operator accepts what is lost");
         for (int rounds = 1 + random.nextInt(3); rounds > 0; rounds--) {
             part();
             run(50 + random.nextInt(PARTED_TICKS_MAX));

@@ -7,9 +7,11 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.simulation.check.Model;
 import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -27,6 +29,9 @@ final class UpgradeOperator {
     private static final int PATIENCE_TICKS = 60;
 
     private static final long CONTAINER_CHECK_MILLIS = 20L * Simulation.TICK;
+
+    /** The smallest undo log that an operator can set. */
+    private static final long UNDO_BYTES_MAX = 64 << 10;
 
     /** The number of settings changes that must succeed after the fault phase. */
     private static final int CHANGES_WANTED = 2;
@@ -64,6 +69,21 @@ final class UpgradeOperator {
         return atWork ? programs.getOrDefault(peer, SemanticsVersion.FOUNDING) : NEWEST;
     }
 
+    /** Whether that peer runs the newest release. */
+    boolean isUpgraded(PeerId peer) {
+        return knows(peer) == NEWEST;
+    }
+
+    /** Whether the operator knows that the newest semantics version applies, so that its features can be used. */
+    boolean isRaised() {
+        return !atWork || raised;
+    }
+
+    /** The undo log's size in a run that depends on it. */
+    long undoBytesMax() {
+        return atWork ? UNDO_BYTES_MAX : SimulationOptions.UNDO_BYTES_MAX;
+    }
+
     /** The ensemble's initial semantics version. */
     int foundingVersion() {
         return atWork ? SemanticsVersion.FOUNDING : NEWEST;
@@ -79,7 +99,8 @@ final class UpgradeOperator {
         if (!atWork) {
             return;
         }
-        if (!simulation.isHealing() && random.nextInt(40) == 0) {
+        // In a mixed run, the operators who need the new version must have time left.
+        if (simulation.allowsChanges() && random.nextInt(simulation.scenarios().areMixed() ? 15 : 40) == 0) {
             replaceOne();
         }
         if (simulation.tick() - askedAtTick >= PATIENCE_TICKS && random.nextInt(5) == 0) {
@@ -91,7 +112,9 @@ final class UpgradeOperator {
         List<SimulatedPeer> all = simulation.peers();
         SimulatedPeer peer = all.get(random.nextInt(all.size()));
         int next = random.nextInt(5) == 0 ? SemanticsVersion.FOUNDING : NEWEST;
-        if (peer.isUp() && next != knows(peer.id)) {
+        // The first release counts quorums in its own flag and cannot detect a rollback.
+        boolean unsafe = next != NEWEST && simulation.mistakes().hasBegun();
+        if (peer.isUp() && next != knows(peer.id) && !unsafe) {
             simulation.faults().crash(peer.id, false);
             programs.put(peer.id, next);
         }
@@ -123,12 +146,21 @@ final class UpgradeOperator {
         }
         askedAtTick = simulation.tick();
         Asked asked = new Asked(this, ++lastAsked, new ClientRequest.ChangeSettings(raised ? changes() : raise()));
+        List<Identity> identities = simulation.has(Scenario.ACLS) ? List.of(Identity.SUPER) : List.of();
         able.get(random.nextInt(able.size()))
-                .take(new ReplicaInput.Requested(0, asked, asked.request, new byte[0], List.of()));
+                .take(new ReplicaInput.Requested(0, asked, asked.request, new byte[0], identities));
     }
 
-    private static Map<String, Long> raise() {
-        return Map.of(SemanticsVersion.SETTING, (long) NEWEST, "containerCheckMillis", CONTAINER_CHECK_MILLIS);
+    private Map<String, Long> raise() {
+        Map<String, Long> raise = new TreeMap<>(
+                Map.of(SemanticsVersion.SETTING, (long) NEWEST, "containerCheckMillis", CONTAINER_CHECK_MILLIS));
+        if (simulation.has(Scenario.ACLS)) {
+            raise.put("enforceAcls", 1L);
+        }
+        if (simulation.has(Scenario.DAMAGE_WITHOUT_QUORUM)) {
+            raise.put(SettingDefinition.UNDO_BYTES_MAX, UNDO_BYTES_MAX);
+        }
+        return raise;
     }
 
     private Map<String, Long> changes() {
