@@ -351,11 +351,18 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         broadcastMembershipState();
     }
 
+    /** The position by which unsafe recovery chooses a peer. An overruled generation has high zxids, but lacks the ensemble's writes. */
+    private LogPosition recoveryRank() {
+        return voterTracker.isOverruled()
+                ? new LogPosition(LogPosition.ABANDONED, position().last())
+                : position();
+    }
+
     private void sendMembershipState(PeerId peer) {
         // A peer that holds a restored backup reports an empty log, because the backup is not part of the receiver's
         // history. Otherwise a receiver that runs with --accept-loss could pick this peer as the one with the newest
         // data.
-        LogPosition position = bootstrap.holdsBackup() ? new LogPosition(0, Zxid.ZERO) : position();
+        LogPosition position = bootstrap.holdsBackup() ? new LogPosition(0, Zxid.ZERO) : recoveryRank();
         MembershipState state =
                 voterTracker.stateFor(peer, bootstrap.isVoter(), promised(), serves, position, recovery.isAccepted());
         send(peer, state, Effect.When.DURABLE);
@@ -412,7 +419,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     private UnsafeRecovery.Survivors survivors() {
-        return new UnsafeRecovery.Survivors(serves, ensemble.isIsolated(), position(), voterTracker.peerStates());
+        return new UnsafeRecovery.Survivors(serves, ensemble.isIsolated(), recoveryRank(), voterTracker.peerStates());
     }
 
     private boolean decidesAlone() {
@@ -480,6 +487,11 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     @Override
+    public final Zxid lastCommitted() {
+        return log().committed();
+    }
+
+    @Override
     public final void persistMembership(PersistedMembership memory) {
         membershipBatch = log().persistMembership(memory);
         JointConfig members = memory.members();
@@ -491,10 +503,25 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     @Override
-    public final void onForcedConfigOverruled(PeerId to) {
+    public final void onForcedConfigOverruled(PeerId by) {
         bootstrap.loseVote(this);
-        startElection("peer " + to + " reported a voting configuration that overrides the one forced by"
-                + " an unsafe recovery. Rejoining without a vote");
+        startElection(overruledNote(by) + ". Rejoining without a vote");
+    }
+
+    @Override
+    public final void onForcedConfigLeft(PeerId by) {
+        startElection(overruledNote(by));
+    }
+
+    private static String overruledNote(PeerId by) {
+        return "peer " + by + " reported a voting configuration that overrides the one forced by an unsafe recovery";
+    }
+
+    /** Call at startup. A crash can keep the membership file's record of an overruled log, and lose the journal's record of the vote. */
+    final void loseVoteIfOverruled() {
+        if (voterTracker.isOverruled()) {
+            bootstrap.loseVote(this);
+        }
     }
 
     @Override

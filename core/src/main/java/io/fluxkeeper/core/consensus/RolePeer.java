@@ -147,6 +147,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             // At startup, apply the entries that are already known to be committed. The other entries must wait until a
             // leader commits them.
             log.deliver();
+            peer.loseVoteIfOverruled();
             peer.bootstrap.start(peer);
             current().enter();
             peer.recovery();

@@ -1,8 +1,10 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.Boot;
 import io.fluxkeeper.core.consensus.membership.BootHistory;
+import io.fluxkeeper.core.consensus.membership.DisplacedConfig;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
@@ -34,6 +36,9 @@ public final class EnsembleFile {
     private static final String WRITTEN = "written";
     private static final String SYNCED = "synced";
     private static final String SUPERSEDED = "superseded";
+    private static final String DISPLACED = "displaced";
+    private static final String DISPLACED_AT = "displaced-at";
+    private static final String OVERRULED = "overruled";
     private static final String CRC = "crc";
 
     private EnsembleFile() {}
@@ -138,6 +143,15 @@ public final class EnsembleFile {
         if (successor != null) {
             append(text, SUPERSEDED, successor);
         }
+        DisplacedConfig displaced = membership.displaced();
+        if (displaced != null) {
+            append(text, DISPLACED, displaced.members().committed());
+            displaced.members().proposed().forEach(set -> append(text, DISPLACED, set));
+            text.append(DISPLACED_AT).append(' ').append(displaced.committed()).append('\n');
+        }
+        if (membership.overruled()) {
+            text.append(OVERRULED).append(" log\n");
+        }
         if (membership.syncedBallot() != 0) {
             text.append(SYNCED).append(' ').append(membership.syncedBallot()).append('\n');
         }
@@ -166,6 +180,9 @@ public final class EnsembleFile {
         boolean written = false;
         long syncedBallot = 0;
         VoterSet successor = null;
+        List<VoterSet> displaced = new ArrayList<>();
+        Zxid displacedAt = Zxid.ZERO;
+        boolean overruled = false;
         for (String line : lines) {
             String[] fields = line.split(" ");
             switch (fields[0]) {
@@ -177,11 +194,28 @@ public final class EnsembleFile {
                 case WRITTEN -> written = true;
                 case SUPERSEDED -> successor = parseVoterSet(fields);
                 case SYNCED -> syncedBallot = Long.parseLong(fields[1]);
+                case DISPLACED -> displaced.add(parseVoterSet(fields));
+                case DISPLACED_AT -> displacedAt = Zxid.parse(fields[1]);
+                case OVERRULED -> overruled = true;
                 default -> {}
             }
         }
         return new PersistedMembership(
-                members(committed, proposed), starts, met, lossAccepted, written, syncedBallot, successor);
+                members(committed, proposed),
+                starts,
+                met,
+                lossAccepted,
+                written,
+                syncedBallot,
+                successor,
+                displaced(displaced, displacedAt),
+                overruled);
+    }
+
+    private static @Nullable DisplacedConfig displaced(List<VoterSet> sets, Zxid committed) {
+        return sets.isEmpty()
+                ? null
+                : new DisplacedConfig(new JointConfig(sets.get(0), sets.subList(1, sets.size())), committed);
     }
 
     private static @Nullable JointConfig members(@Nullable VoterSet committed, List<VoterSet> proposed) {

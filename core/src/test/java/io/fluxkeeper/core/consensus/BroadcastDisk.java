@@ -205,6 +205,11 @@ public final class BroadcastDisk {
         memory = memory.withSyncedBallot(0);
     }
 
+    /** As if a crash had kept the membership file of that later state, but not the journal's records of the same batch. */
+    void keepMembershipFileOf(BroadcastDisk later) {
+        memory = later.memory;
+    }
+
     public PersistedMembership memory() {
         return memory;
     }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
@@ -177,8 +176,7 @@ record ForcedConfigModel(
             PeerId self = new PeerId(hearing.self());
             PeerId from = new PeerId(hearing.from());
             VoterTracker electorate = new VoterTracker(
-                    new Ensemble(self, List.of(self, from)),
-                    new PersistedMembership(peer.members(), BootHistory.NONE, new TreeMap<>(), false, false, 0, null));
+                    new Ensemble(self, List.of(self, from)), PersistedMembership.NONE.with(peer.members()));
             MembershipState greeting = new MembershipState(
                     BootHistory.NONE,
                     sender.votes(),
@@ -199,8 +197,24 @@ record ForcedConfigModel(
         }
 
         @Override
+        public Zxid lastCommitted() {
+            return Zxid.ZERO;
+        }
+
+        /** In this model, a peer promises and synchronises in one step. */
+        @Override
+        public long lastSynced() {
+            return peer.promised();
+        }
+
+        @Override
         public void persistMembership(PersistedMembership memory) {
             peer = peer.knowing(memory.members());
+        }
+
+        @Override
+        public void onForcedConfigLeft(PeerId by) {
+            throw new AssertionError("a peer that has promised has also synchronised here");
         }
 
         @Override

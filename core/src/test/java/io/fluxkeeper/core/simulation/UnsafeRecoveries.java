@@ -2,7 +2,6 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
@@ -43,7 +42,6 @@ final class UnsafeRecoveries {
 
     private Histories histories = new Histories();
     private final TreeSet<PeerId> accepting = new TreeSet<>();
-    private final Set<PeerId> adoptedForcedConfig = new HashSet<>();
     private boolean parted;
     private int written;
 
@@ -108,9 +106,6 @@ final class UnsafeRecoveries {
     }
 
     void knows(PeerId peer, JointConfig members) {
-        if (members.committed().isForced()) {
-            adoptedForcedConfig.add(peer);
-        }
         if (!atWork || parted || members.committed().number() >= 0) {
             return;
         }
@@ -135,10 +130,6 @@ final class UnsafeRecoveries {
         }
         accepting.clear();
         runUntilMet();
-        if (!haveMet() && haveYieldedToEachOther()) {
-            acceptLossAgain();
-            runUntilMet();
-        }
         if (!haveMet()) {
             throw new Violation("one history serves", "%s", describe());
         }
@@ -149,36 +140,6 @@ final class UnsafeRecoveries {
         for (int ticks = 0; !haveMet() && ticks <= MEETING_TICKS_MAX; ticks++) {
             run(1);
         }
-    }
-
-    /**
-     * If messages cross, the original generation and a forced one can yield to each other. The peers that have followed
-     * the overruled configuration lose their votes. If that leaves no quorum, all peers must ask for the operator. No
-     * other loss of a vote is tolerated.
-     */
-    private boolean haveYieldedToEachOther() {
-        return simulation.peers().stream()
-                        .allMatch(peer -> peer.isUp()
-                                && String.valueOf(peer.view().status().note()).contains("once with --accept-loss"))
-                && haveAtLeastHalfYielded();
-    }
-
-    private boolean haveAtLeastHalfYielded() {
-        List<PeerId> learners = simulation.peers().stream()
-                .filter(peer -> peer.view().status().membership() == Membership.LEARNER)
-                .map(peer -> peer.id)
-                .toList();
-        return 2 * learners.size() >= simulation.ids().size() && adoptedForcedConfig.containsAll(learners);
-    }
-
-    /** Follows the peers' advice: a flag that was already used needs one start without it. */
-    private void acceptLossAgain() {
-        PeerId peer = simulation.peersUp().get(0).id;
-        leftEverywhere = false;
-        simulation.faults().restart(peer, 1);
-        run(PARTED_TICKS_MAX);
-        accepting.add(peer);
-        simulation.faults().restart(peer, 1);
     }
 
     private void part() {

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.Boot;
+import io.fluxkeeper.core.consensus.membership.DisplacedConfig;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -67,6 +70,19 @@ class EnsembleFileTest {
         try (StartedPeer peer = start(false, 1, 2, 4)) {
             assertThat(members(peer)).containsExactlyElementsOf(peers(1, 2, 3));
         }
+    }
+
+    @Test
+    void displacedConfigurationAndOverruledLogSurviveARestart() throws Exception {
+        JointConfig joint = JointConfig.initial(peers(1, 2, 3)).enterJoint(new VoterSet(4, 1, peers(1, 2, 4)));
+        PersistedMembership stored = PersistedMembership.NONE
+                .with(new JointConfig(VoterSet.forced(new PeerId(3), 1_004), List.of()))
+                .withDisplaced(new DisplacedConfig(joint, Zxid.of(4, 17)))
+                .withOverruled(true);
+
+        EnsembleFile.write(files, stored);
+
+        assertThat(EnsembleFile.read(files)).isEqualTo(stored);
     }
 
     @Test

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param syncedBallot Multi-Paxos: the ballot of the last leader whose recovered values this peer has durably accepted; 0
  *     if unknown
  * @param supersededBy the newest configuration with which the ensemble has continued without this peer; see {@link Supersession}
+ * @param displaced the configuration that this peer had before the forced one of another peer; null if there is none
+ * @param overruled whether this peer's log belongs to a generation that has been overruled
  */
 public record PersistedMembership(
         @Nullable JointConfig members,
@@ -29,9 +31,11 @@ public record PersistedMembership(
         boolean lossAccepted,
         boolean hasMemberList,
         long syncedBallot,
-        @Nullable VoterSet supersededBy) {
+        @Nullable VoterSet supersededBy,
+        @Nullable DisplacedConfig displaced,
+        boolean overruled) {
     public static final PersistedMembership NONE =
-            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false, 0, null);
+            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false, 0, null, null, false);
 
     public PersistedMembership {
         met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
@@ -41,7 +45,15 @@ public record PersistedMembership(
         return Objects.equals(newMembers, members)
                 ? this
                 : new PersistedMembership(
-                        newMembers, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy);
+                        newMembers,
+                        boots,
+                        met,
+                        lossAccepted,
+                        hasMemberList,
+                        syncedBallot,
+                        supersededBy,
+                        displaced,
+                        overruled);
     }
 
     /** Uses the configured peers as the initial configuration, unless a configuration is already known. */
@@ -50,13 +62,15 @@ public record PersistedMembership(
     }
 
     public PersistedMembership with(BootHistory newBoots) {
-        return new PersistedMembership(members, newBoots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy);
+        return new PersistedMembership(
+                members, newBoots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, overruled);
     }
 
     public PersistedMembership withLossAccepted(boolean accepted) {
         return accepted == lossAccepted
                 ? this
-                : new PersistedMembership(members, boots, met, accepted, hasMemberList, syncedBallot, supersededBy);
+                : new PersistedMembership(
+                        members, boots, met, accepted, hasMemberList, syncedBallot, supersededBy, displaced, overruled);
     }
 
     /** Whether a member list is stored and {@code self} needs other voters to form a quorum. */
@@ -82,11 +96,13 @@ public record PersistedMembership(
     public PersistedMembership withMemberList() {
         return hasMemberList
                 ? this
-                : new PersistedMembership(members, boots, met, lossAccepted, true, syncedBallot, supersededBy);
+                : new PersistedMembership(
+                        members, boots, met, lossAccepted, true, syncedBallot, supersededBy, displaced, overruled);
     }
 
     public PersistedMembership withSyncedBallot(long ballot) {
-        return new PersistedMembership(members, boots, met, lossAccepted, hasMemberList, ballot, supersededBy);
+        return new PersistedMembership(
+                members, boots, met, lossAccepted, hasMemberList, ballot, supersededBy, displaced, overruled);
     }
 
     public PersistedMembership met(PeerId peer, Boot boot) {
@@ -95,10 +111,22 @@ public record PersistedMembership(
         }
         TreeMap<PeerId, Boot> next = new TreeMap<>(met);
         next.put(peer, boot);
-        return new PersistedMembership(members, boots, next, lossAccepted, hasMemberList, syncedBallot, supersededBy);
+        return new PersistedMembership(
+                members, boots, next, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, overruled);
     }
 
     PersistedMembership withSupersededBy(VoterSet successor) {
-        return new PersistedMembership(members, boots, met, lossAccepted, hasMemberList, syncedBallot, successor);
+        return new PersistedMembership(
+                members, boots, met, lossAccepted, hasMemberList, syncedBallot, successor, displaced, overruled);
+    }
+
+    public PersistedMembership withDisplaced(@Nullable DisplacedConfig config) {
+        return new PersistedMembership(
+                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, config, overruled);
+    }
+
+    public PersistedMembership withOverruled(boolean isOverruled) {
+        return new PersistedMembership(
+                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, isOverruled);
     }
 }

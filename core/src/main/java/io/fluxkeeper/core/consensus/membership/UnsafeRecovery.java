@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.Map;
 
@@ -71,8 +70,8 @@ public final class UnsafeRecovery {
     }
 
     private boolean hasNewestData(Survivors survivors) {
-        boolean isEmpty = survivors.position().last().value() == 0;
-        return (!isEmpty || survivors.isolated()) && newest(survivors).peer().equals(self);
+        Holder best = newest(survivors);
+        return best.peer().equals(self) && (!best.isEmpty() || survivors.isolated());
     }
 
     /**
@@ -81,10 +80,10 @@ public final class UnsafeRecovery {
      */
     public String newestPeerNote(Survivors survivors) {
         Holder best = newest(survivors);
-        Zxid last = best.position().last();
-        return last.value() == 0
+        return best.isEmpty()
                 ? ""
-                : ". The newest data is currently on peer " + best.peer() + ", which has changes up to " + last;
+                : ". The newest data is currently on peer " + best.peer() + ", which has changes up to "
+                        + best.position().last();
     }
 
     private Holder newest(Survivors survivors) {
@@ -97,8 +96,15 @@ public final class UnsafeRecovery {
     }
 
     private record Holder(PeerId peer, LogPosition position) {
-        /** Prefers the newer log, then the lower id. */
+        boolean isEmpty() {
+            return position.last().value() == 0;
+        }
+
+        /** Prefers any data to none, then the newer log, then the lower id. */
         boolean isPreferredTo(Holder other) {
+            if (isEmpty() != other.isEmpty()) {
+                return other.isEmpty();
+            }
             int compared = position.compareTo(other.position);
             return compared > 0 || compared == 0 && peer.compareTo(other.peer) < 0;
         }

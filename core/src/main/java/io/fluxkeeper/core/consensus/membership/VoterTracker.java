@@ -2,6 +2,7 @@ package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +39,12 @@ public final class VoterTracker {
         /** The highest epoch or ballot that this peer has promised. */
         long promised();
 
+        /** The end of this peer's committed log. */
+        Zxid lastCommitted();
+
+        /** The highest epoch or ballot in which this peer has synchronised with a leader, or accepted its entries. */
+        long lastSynced();
+
         /** Persists the membership state, then sends it to all connected peers. */
         void persistMembership(PersistedMembership memory);
 
@@ -48,10 +55,13 @@ public final class VoterTracker {
         void onRollbackDetected(PeerId by);
 
         /**
-         * Called when this peer abandons a configuration forced by unsafe recovery, because the configuration reported
-         * by peer {@code to} takes precedence.
+         * Called before this peer abandons a forced configuration whose generation may have changed its log, because the
+         * configuration reported by peer {@code by} takes precedence.
          */
-        void onForcedConfigOverruled(PeerId to);
+        void onForcedConfigOverruled(PeerId by);
+
+        /** Called after this peer has abandoned a forced configuration under which it had only made promises. */
+        void onForcedConfigLeft(PeerId by);
     }
 
     public VoterTracker(Ensemble ensemble, PersistedMembership persisted) {
@@ -228,14 +238,18 @@ public final class VoterTracker {
         PersistedMembership next = persisted;
         JointConfig theirs = peerState.members();
         JointConfig ours = persisted.members();
+        boolean leftIntact = false;
         if (theirs != null && ours != null) {
             ForcedConfigResolver resolver =
                     new ForcedConfigResolver(ensemble.self(), ours, serves, callbacks.promised());
             JointConfig known = resolver.resolve(from, peerState, theirs);
-            if (resolver.isOverruledBy(known)) {
+            next = switchTo(ours, known, callbacks);
+            boolean yields = resolver.isOverruledBy(known);
+            leftIntact = yields && isUntouchedBy(ours.committed(), callbacks);
+            if (yields && !leftIntact) {
                 callbacks.onForcedConfigOverruled(from);
+                next = next.withOverruled(true);
             }
-            next = next.with(known);
         } else if (theirs != null) {
             next = next.with(theirs);
         }
@@ -243,10 +257,41 @@ public final class VoterTracker {
             next = next.met(from, peerState.boots().last());
         }
         change(next, callbacks);
+        if (leftIntact) {
+            callbacks.onForcedConfigLeft(from);
+        }
         JointConfig members = persisted.members();
         if (members != null && isReportedByVoter(members.committed())) {
             previous = null;
         }
+    }
+
+    /**
+     * Remembers this peer's configuration while it has another peer's forced one. A voter must not forget a membership
+     * change that it has acknowledged, and the peer that ends the forced configuration may not know of that change.
+     */
+    private PersistedMembership switchTo(JointConfig ours, JointConfig next, Callbacks callbacks) {
+        if (next.committed().isForced()) {
+            return ours.committed().isForced()
+                    ? persisted.with(next)
+                    : persisted.with(next).withDisplaced(new DisplacedConfig(ours, callbacks.lastCommitted()));
+        }
+        DisplacedConfig displaced = persisted.displaced();
+        boolean returns = displaced != null && !next.committed().isNewerThan(ours.committed());
+        return persisted.with(returns ? next.merge(displaced.members()) : next).withDisplaced(null);
+    }
+
+    /** Whether this peer has at most made promises under that forced configuration. A promise takes nothing from a log. */
+    private boolean isUntouchedBy(VoterSet forced, Callbacks callbacks) {
+        DisplacedConfig displaced = persisted.displaced();
+        return displaced != null
+                && callbacks.lastSynced() < forced.leadership()
+                && !callbacks.lastCommitted().isAfter(displaced.committed());
+    }
+
+    /** See {@link PersistedMembership#overruled}. */
+    public boolean isOverruled() {
+        return persisted.overruled();
     }
 
     /**
@@ -302,14 +347,18 @@ public final class VoterTracker {
     /** Records that this peer has caught up and regained its vote. */
     public void onVoteRegained(Callbacks callbacks) {
         heardOfOtherBoot = false;
-        change(persisted.with(persisted.boots().withNewVote(highestReportedBoot)), callbacks);
+        change(
+                persisted
+                        .with(persisted.boots().withNewVote(highestReportedBoot))
+                        .withOverruled(false),
+                callbacks);
     }
 
     /** Unsafe recovery: forces a configuration with this peer as the only voter. */
     public void forceNewEnsemble(long leadership, Callbacks callbacks) {
         JointConfig alone = new JointConfig(VoterSet.forced(ensemble.self(), leadership), List.of());
         // A damaged journal may have lost the votes that replaced older ones, so all remaining votes count again.
-        change(persisted.with(alone).withSyncedBallot(0), callbacks);
+        change(persisted.with(alone).withSyncedBallot(0).withDisplaced(null).withOverruled(false), callbacks);
     }
 
     /** Makes the configuration that this peer has forced final, because the operator has changed the members under it. */
@@ -329,7 +378,11 @@ public final class VoterTracker {
      * @param lossAccepted whether {@code --accept-loss} is in effect
      */
     public void onServing(boolean lossAccepted, Callbacks callbacks) {
-        change(persisted.withLossAccepted(lossAccepted || persisted.lossAccepted()), callbacks);
+        change(
+                persisted
+                        .withLossAccepted(lossAccepted || persisted.lossAccepted())
+                        .withOverruled(false),
+                callbacks);
     }
 
     /** See {@link PersistedMembership#syncedBallot}. */

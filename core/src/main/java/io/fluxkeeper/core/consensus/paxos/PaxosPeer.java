@@ -112,13 +112,18 @@ final class PaxosPeer extends LinkedPeer {
 
     @Override
     public LogPosition position() {
-        return new LogPosition(generation().lacksHistory() ? -1 : 0, log.contiguousLast());
+        return new LogPosition(generation().lacksHistory() ? LogPosition.ABANDONED : 0, log.contiguousLast());
+    }
+
+    @Override
+    public long lastSynced() {
+        return Math.max(voterTracker.syncedBallot(), log.lastAcceptedBallot());
     }
 
     @Override
     protected long firstMissed() {
         long synced = voterTracker.syncedBallot(); // earlier releases record none
-        Ballot own = new Ballot(synced == 0 ? promised() : Math.max(synced, log.lastAcceptedBallot()));
+        Ballot own = new Ballot(synced == 0 ? promised() : lastSynced());
         // Half of the gap allows for the elections that the abandoned history has had since.
         return Ballot.firstOf(Math.max(RECOVERY_ROUND_GAP, own.round() + RECOVERY_ROUND_GAP / 2))
                 .number();

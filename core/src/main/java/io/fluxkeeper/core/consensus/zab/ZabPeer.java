@@ -163,6 +163,11 @@ final class ZabPeer extends LinkedPeer {
     }
 
     @Override
+    public long lastSynced() {
+        return log.currentEpoch();
+    }
+
+    @Override
     protected long firstMissed() {
         return Math.max(RECOVERY_EPOCH_GAP, log.currentEpoch() + 1);
     }

@@ -1,0 +1,205 @@
+package io.fluxkeeper.core.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The algorithm-independent contract for a peer 1 that runs with {@code --accept-loss} although it has missed writes. */
+public abstract class UnsafeRecoveryContract {
+    private BroadcastCluster cluster;
+
+    /** The writes of the peers that peer 1 has lost contact with. */
+    private List<ReplicatedEntry> majorityHistory;
+
+    protected abstract BroadcastCluster cluster(int peers);
+
+    private BroadcastHost host(int id) {
+        return cluster.host(id);
+    }
+
+    private void runUntilServing(int... ids) {
+        cluster.runUntil("they serve", () -> IntStream.of(ids).allMatch(id -> host(id).isServing()));
+    }
+
+    private void restart(int id) {
+        cluster.crash(host(id));
+        cluster.restart(host(id));
+    }
+
+    private void restartWithAcceptLoss(int id) {
+        host(id).disk().acceptsLoss = true;
+        restart(id);
+    }
+
+    /** Cuts the first peers off, and lets the others commit a write. */
+    private void split(int peers, int minority) {
+        cluster = cluster(peers);
+        cluster.greets = true;
+        cluster.serve();
+        cluster.commit("shared");
+        cluster.ticks(5);
+        for (int id = 1; id <= minority; id++) {
+            cluster.isolate(host(id), other -> other.value() > minority);
+        }
+        cluster.ticks(50);
+        runUntilServing(IntStream.rangeClosed(minority + 1, peers).toArray());
+        cluster.commit("majority");
+        cluster.ticks(5);
+    }
+
+    /** Lets peer 1 continue alone, and returns the zxid of its first write. */
+    private Zxid continueAlone() {
+        majorityHistory = List.copyOf(cluster.canonical());
+        cluster.canonical().subList(1, majorityHistory.size()).clear();
+        restartWithAcceptLoss(1);
+        runUntilServing(1);
+        Zxid written = host(1).propose("alone");
+        cluster.ticks(5);
+        cluster.hosts().forEach(host -> host.lineage = Lineage.LACKS_CHANGES);
+        return written;
+    }
+
+    private void expectMajorityHistory() {
+        cluster.canonical().clear();
+        cluster.canonical().addAll(majorityHistory);
+    }
+
+    /** Runs while the messages from one peer to another stay in flight. */
+    private void ticksDelaying(int count, int from, int to) {
+        BroadcastCluster.Link slow = cluster.link(new PeerId(from), new PeerId(to));
+        for (int tick = 0; tick < count; tick++) {
+            cluster.hosts().forEach(host -> host.handle(new Input.Tick()));
+            for (boolean moved = true; moved; ) {
+                moved = false;
+                for (BroadcastHost host : cluster.hosts()) {
+                    moved |= host.persistOne();
+                    moved |= host.transferOne();
+                }
+                for (BroadcastCluster.Link link : cluster.links()) {
+                    for (PeerId sender : List.of(link.pair.low(), link.pair.high())) {
+                        for (PeerMessage.Lane lane : PeerMessage.Lane.values()) {
+                            moved |= (link != slow || sender.value() != from) && link.deliverOne(sender, lane);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private VoterSet voters(int id) {
+        return host(id).disk().memory().members().committed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void intactMajorityContinuesIfItsReportCrossesWithTheForcedConfiguration(boolean restartsMeanwhile) {
+        split(3, 1);
+        continueAlone();
+        cluster.heal(host(1), host(2)); // peer 2 reports that it serves
+        cluster.cut(host(2), host(3));
+        cluster.heal(host(1), host(3));
+        ticksDelaying(10, 2, 1);
+        assertThat(List.of(voters(2), voters(3))).containsOnly(voters(1));
+        assertThat(host(3).disk().recover().acceptedEpoch())
+                .as("peer 3 has made a promise to peer 1")
+                .isGreaterThanOrEqualTo(voters(1).leadership());
+        if (restartsMeanwhile) {
+            cluster.crash(host(3));
+            cluster.settle();
+            cluster.restart(host(3));
+        }
+
+        expectMajorityHistory();
+        cluster.healAll();
+
+        runUntilServing(2, 3);
+        cluster.commit("later");
+        cluster.ticks(100);
+        assertThat(List.of(host(2), host(3))).allSatisfy(host -> {
+            assertThat(host.status().membership()).isEqualTo(Membership.FOUNDED);
+            assertThat(host.applied()).hasSize(3);
+        });
+        assertThat(host(1).status().note()).contains("keeps its data and has stopped serving");
+    }
+
+    @Test
+    void followerOfAnOverruledGenerationLosesItsVote() {
+        split(5, 2);
+        continueAlone();
+        assertThat(host(2).isServing()).isTrue();
+
+        expectMajorityHistory();
+        cluster.healAll();
+        cluster.ticks(100);
+
+        assertThat(host(2).status().membership()).isEqualTo(Membership.LEARNER);
+    }
+
+    @Test
+    void overruledPeerHasNoVoteAfterACrashBetweenItsTwoRecords() {
+        split(3, 1);
+        continueAlone();
+        BroadcastDisk before = host(1).copyOfDisk();
+        cluster.healAll();
+        cluster.settle();
+        before.keepMembershipFileOf(host(1).disk());
+        cluster.crash(host(1));
+        host(1).restore(before);
+        cluster.isolate(host(1));
+
+        cluster.restart(host(1));
+
+        assertThat(host(1).status().membership()).isEqualTo(Membership.LEARNER);
+    }
+
+    /** Peer 1 yields to the majority, which then loses the disk of peer 3. */
+    private Zxid overruleAndLoseTheMajority() {
+        split(3, 1);
+        Zxid overruled = continueAlone();
+        cluster.heal(host(1), host(2));
+        cluster.link(new PeerId(1), new PeerId(2)).deliverOne(new PeerId(2), PeerMessage.Lane.LOG);
+        cluster.crash(host(3));
+        host(3).wipe();
+        cluster.healAll();
+        cluster.restart(host(3));
+        cluster.ticks(50);
+        restart(1);
+        expectMajorityHistory();
+        cluster.ticks(50);
+        return overruled;
+    }
+
+    @Test
+    void overruledDataNeverCountsAsTheNewest() {
+        overruleAndLoseTheMajority();
+        assertThat(cluster.hosts())
+                .allSatisfy(host -> assertThat(host.status().note()).contains("newest data is currently on peer 2"));
+
+        host(3).lineage = Lineage.GOES_ON;
+        restartWithAcceptLoss(3);
+
+        runUntilServing(2, 3);
+        assertThat(host(3).applied()).startsWith(majorityHistory.get(0), majorityHistory.get(1));
+    }
+
+    @Test
+    void overruledDataIsPreferredToNone() {
+        overruleAndLoseTheMajority();
+        cluster.crash(host(2));
+        cluster.canonical().clear();
+        cluster.canonical().addAll(host(1).applied());
+
+        restartWithAcceptLoss(3);
+
+        runUntilServing(1);
+    }
+}
