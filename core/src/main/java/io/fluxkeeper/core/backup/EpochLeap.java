@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.backup;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.EpochSkips;
 
 /**
  * Chooses the first epoch of a restored ensemble. That epoch must exceed all epochs used before, because clients reject
@@ -11,16 +12,15 @@ import io.fluxkeeper.core.Zxid;
  * the square root of the backup's age and stays below a quarter of the remaining epochs.
  */
 public final class EpochLeap {
-    /**
-     * The minimum number of epochs to skip. The original ensemble may have started new epochs after the backup was
-     * taken, but is unlikely to have started this many in a short time.
-     */
-    private static final long EPOCHS_MIN = 1_000;
-
     private static final double EPOCHS_PER_ROOT_SECOND = 200;
     private static final int SHARE_OF_REMAINING = 4;
 
     private EpochLeap() {}
+
+    /** Returns the first epoch after the final state of a service, which has used no later epoch. */
+    static long afterFinal(long lastEpoch) {
+        return lastEpoch + EpochSkips.ELECTIONS_COVERED;
+    }
 
     /**
      * Returns the first epoch of an ensemble that is restored from a backup taken in {@code backupEpoch}.
@@ -28,7 +28,9 @@ public final class EpochLeap {
      * @param ageMillis the time since the backup's last transaction; negative if a clock is wrong
      */
     public static long after(long backupEpoch, long ageMillis) {
-        long minimum = backupEpoch + EPOCHS_MIN;
+        // Since the backup, the original ensemble may have had elections, and an unsafe recovery that jumped as far
+        // again.
+        long minimum = EpochSkips.reachableFrom(EpochSkips.reachableFrom(backupEpoch));
         double leapMax = Math.max(1.0, (double) (Zxid.EPOCH_MAX - minimum) / SHARE_OF_REMAINING);
         double wanted = EPOCHS_PER_ROOT_SECOND * Math.sqrt(Math.max(0, ageMillis) / 1_000.0);
         return minimum + (long) (leapMax * wanted / (leapMax + wanted));

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Restores a backup into a peer's data directory. The directory belongs to no ensemble until the peers bootstrap one,
@@ -116,7 +117,12 @@ public final class Restoration {
             MemberListFilter rows = new MemberListFilter(state, consumer);
             return rows.filteredMeta(backup.read(rows));
         };
-        StateMeta meta = write(filtered, state.semanticsVersion(), state.lastTimeMillis(), state.sessions());
+        StateMeta meta = write(
+                filtered,
+                state.semanticsVersion(),
+                state.lastTimeMillis(),
+                state.sessions(),
+                epoch -> EpochLeap.after(epoch, options.nowMillis - state.lastTimeMillis()));
         unmark();
         return meta;
     }
@@ -157,7 +163,7 @@ public final class Restoration {
      */
     public StateMeta adopt(Source state, long timeMillis) throws IOException {
         requireEmpty();
-        return write(state, SemanticsVersion.known(), timeMillis, List.of());
+        return write(state, SemanticsVersion.known(), timeMillis, List.of(), EpochLeap::afterFinal);
     }
 
     private void requireEmpty() throws IOException {
@@ -183,7 +189,12 @@ public final class Restoration {
         return PeerRecovery.start(files, stores, standalone);
     }
 
-    private StateMeta write(Source rows, int version, long timeMillis, Iterable<StateMachine.SessionView> expired)
+    private StateMeta write(
+            Source rows,
+            int version,
+            long timeMillis,
+            Iterable<StateMachine.SessionView> expired,
+            LongUnaryOperator leap)
             throws IOException {
         try (PeerRecovery.Recovered peer = open()) {
             StateReceiver receiver = peer.stores().receive();
@@ -194,7 +205,7 @@ public final class Restoration {
                 receiver.abort();
                 throw failed;
             }
-            long epoch = EpochLeap.after(meta.applied().epoch(), options.nowMillis - timeMillis);
+            long epoch = leap.applyAsLong(meta.applied().epoch());
             writeInitialJournal(peer, receiver, meta, version, epoch, firstTransactions(timeMillis, expired));
             return meta;
         }

@@ -20,6 +20,7 @@ public abstract class UnsafeRecoveryContract {
     /** The writes of the peers that peer 1 has lost contact with. */
     private List<ReplicatedEntry> majorityHistory;
 
+    /** Under Zab, each process of the cluster must skip as many epochs as it can. */
     protected abstract BroadcastCluster cluster(int peers);
 
     private BroadcastHost host(int id) {
@@ -201,5 +202,48 @@ public abstract class UnsafeRecoveryContract {
         restartWithAcceptLoss(3);
 
         runUntilServing(1);
+    }
+
+    @Test
+    void fencingTokensGrowAlthoughTheSurvivorHasMissedManyRestartsOfTheLeader() {
+        split(3, 1);
+        for (int missed = 0; missed < 20; missed++) {
+            restart(2);
+            restart(3);
+            runUntilServing(2, 3);
+        }
+        Zxid lost = cluster.commit("lost");
+        cluster.crash(host(2));
+        cluster.crash(host(3));
+
+        assertThat(continueAlone()).isGreaterThan(lost);
+    }
+
+    @Test
+    void fencingTokensGrowBeyondThoseOfAConnectedPeerThatWasOverruled() {
+        Zxid overruled = overruleAndLoseTheMajority();
+        restartWithAcceptLoss(2);
+        runUntilServing(2);
+
+        assertThat(host(2).propose("next").epoch()).isGreaterThanOrEqualTo(overruled.epoch() + 1_000);
+    }
+
+    @Test
+    void recoveredPeerLeadsAboveItsConfigurationAfterACrashBetweenItsTwoRecords() {
+        split(3, 1);
+        BroadcastDisk before = host(1).copyOfDisk();
+        Zxid lost = cluster.commit("lost");
+        continueAlone();
+        before.keepMembershipFileOf(host(1).disk());
+        before.forgetSyncedBallot();
+        cluster.crash(host(1));
+        host(1).restore(before);
+        cluster.canonical().subList(1, cluster.canonical().size()).clear();
+
+        cluster.restart(host(1));
+
+        runUntilServing(1);
+        assertThat(host(1).status().epoch()).isGreaterThan(voters(1).leadership());
+        assertThat(host(1).propose("next")).isGreaterThan(lost);
     }
 }

@@ -33,7 +33,7 @@ record Staging(ServerConfig config) {
 
     private Restoration restoration() throws IOException {
         DiskFiles files = new DiskFiles(new DiskFiles(config.data()).path(UNFINISHED));
-        // Time 0 selects the smallest epoch leap: ZooKeeper used no epoch after this state's.
+        // Adopting a final state does not use the time.
         return new Restoration(
                 SplitDirectories.of(files, new DiskFiles(journal()).path(UNFINISHED)),
                 new MvStateStores(files, config.id()),

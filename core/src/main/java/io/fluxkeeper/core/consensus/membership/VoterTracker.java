@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -314,13 +315,24 @@ public final class VoterTracker {
         return persisted.supersededBy();
     }
 
-    /** The epoch or ballot that an unsafe recovery must exceed to outrank every configuration that this peer has heard of. */
+    /** The epoch or ballot that an unsafe recovery must exceed: those of all known configurations, and the connected peers' promises. */
     public long newestLeadership() {
-        VoterSet successor = supersededBy();
-        JointConfig members = members();
-        return Math.max(
-                successor == null ? 0 : successor.leadership(),
-                members == null ? 0 : members.committed().leadership());
+        LongStream configurations =
+                Stream.of(supersededBy(), committed()).filter(Objects::nonNull).mapToLong(VoterSet::leadership);
+        return LongStream.concat(configurations, received.values().stream().mapToLong(MembershipState::promised))
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * The epoch or ballot of the configuration that this peer has forced; 0 if there is none. The peer must lead above
+     * it, although a crash can keep the configuration and lose the promise.
+     */
+    public long ownForcedLeadership() {
+        VoterSet committed = committed();
+        return committed != null && committed.isForced() && committed.peers().contains(ensemble.self())
+                ? committed.leadership()
+                : 0;
     }
 
     public void onSuperseded(VoterSet successor, Callbacks callbacks) {

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.EpochSkips;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.health.LeaderTimeout;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
@@ -23,7 +24,7 @@ final class PaxosPeer extends LinkedPeer {
     private static final int RECOVERY_TIMEOUTS = 10;
 
     /** The number of rounds that unsafe recovery skips, to get ahead of any ballot that other peers may be using. */
-    static final int RECOVERY_ROUND_GAP = 1_000;
+    static final int RECOVERY_ROUND_GAP = EpochSkips.ELECTIONS_COVERED;
 
     final PaxosTiming timing;
     final PaxosLimits limits;
@@ -80,6 +81,7 @@ final class PaxosPeer extends LinkedPeer {
         log = new PaxosLog(recovered, limits, NO_EFFECTS);
         snapshots = new PaxosSnapshotTransfers(this);
         seen = log.promised();
+        saw(new Ballot(voterTracker.ownForcedLeadership()));
     }
 
     /** Sets the handler that switches roles. Call once, before the first role is entered. */

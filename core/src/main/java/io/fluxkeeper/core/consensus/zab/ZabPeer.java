@@ -5,6 +5,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.EpochSkips;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.health.LeaderTimeout;
@@ -23,13 +24,8 @@ final class ZabPeer extends LinkedPeer {
     /** How long unsafe recovery waits for a leader, as a multiple of {@code initTicks}. */
     private static final int RECOVERY_TIMEOUTS = 10;
 
-    private static final int EPOCHS_SKIPPED_MAX = 255;
-
     /** How far {@code freshEnsembleId} is shifted right to obtain the random bits for {@link #epochsSkipped}. */
     private static final int RANDOM_BITS_AT = 40;
-
-    /** The number of epochs that unsafe recovery skips, to get ahead of any epoch that other peers may be in. */
-    static final int RECOVERY_EPOCH_GAP = 1_000;
 
     final ZabTiming timing;
     final ZabLimits limits;
@@ -93,9 +89,9 @@ final class ZabPeer extends LinkedPeer {
         this.timing = timing;
         this.limits = limits;
         backoff = new ElectionBackoff(timing.initTicks() / 2); // its followers wait for initTicks
-        epochsSkipped = (int) (freshEnsembleId >>> RANDOM_BITS_AT & EPOCHS_SKIPPED_MAX);
+        epochsSkipped = (int) (freshEnsembleId >>> RANDOM_BITS_AT & EpochSkips.SKIPPED_MAX);
         log = new ZabLog(recovered, limits, NO_EFFECTS);
-        epochSeen = recovered.acceptedEpoch();
+        epochSeen = Math.max(recovered.acceptedEpoch(), voterTracker.ownForcedLeadership());
     }
 
     /** Registers the callback that switches roles. Call once, before the first role is entered. */
@@ -154,7 +150,7 @@ final class ZabPeer extends LinkedPeer {
             return next;
         }
         hasSkippedEpochs = true;
-        return next + epochsSkipped * (Zxid.EPOCH_MAX - next) / Zxid.EPOCH_MAX;
+        return next + EpochSkips.scaled(epochsSkipped, next);
     }
 
     @Override
@@ -169,13 +165,13 @@ final class ZabPeer extends LinkedPeer {
 
     @Override
     protected long firstMissed() {
-        return Math.max(RECOVERY_EPOCH_GAP, log.currentEpoch() + 1);
+        return Math.max(EpochSkips.ELECTIONS_COVERED, log.currentEpoch() + 1);
     }
 
     @Override
     protected long promiseFarAhead() {
-        long epoch = Math.max(Math.max(epochSeen, log.acceptedEpoch()), voterTracker.newestLeadership())
-                + RECOVERY_EPOCH_GAP;
+        long epoch = EpochSkips.reachableFrom(
+                Math.max(Math.max(epochSeen, log.acceptedEpoch()), voterTracker.newestLeadership()));
         sawEpoch(epoch);
         log.promise(epoch);
         return epoch;
