@@ -26,6 +26,8 @@ record Scenarios(long baseSeed, Set<Scenario> all) {
 
     private static final int WORKLOAD_ONE_IN = 3;
 
+    private static final long FIRST_RETURNING_SEED = 3_500_000;
+
     Scenarios {
         all = Collections.unmodifiableSet(all);
     }
@@ -78,6 +80,13 @@ record Scenarios(long baseSeed, Set<Scenario> all) {
     /** Whether the scenarios were drawn. Those that would otherwise open the run then act among or after the others. */
     boolean areMixed() {
         return baseSeed >= FIRST_MIXED_SEED;
+    }
+
+    /** Whether the unsafe recovery is that of {@link ReturningMajority}, as in the upper half of its range. */
+    boolean majorityReturns() {
+        return has(Scenario.UNSAFE_RECOVERIES)
+                && baseSeed >= FIRST_RETURNING_SEED
+                && baseSeed < Scenario.ACLS.firstSeed();
     }
 
     boolean has(Scenario scenario) {

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.simulation;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessage.Lane;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The links between peers: at most one per pair, with delays, and ordered within each lane. When a link is cut,
@@ -36,6 +38,11 @@ final class SimulatedNetwork {
         void linkDown(PeerId peer, long link);
 
         void received(PeerId from, long link, PeerMessage message);
+
+        /** What this peer appends to its rejections; null for nothing. */
+        @Nullable MembershipReport report();
+
+        void rejected(PeerId by, MembershipReport report);
     }
 
     /** One direction of a link. */
@@ -79,6 +86,9 @@ final class SimulatedNetwork {
     /** The number of deliveries that a link may duplicate after it is cut. */
     private static final int REMEMBERED = 12;
 
+    /** The mean number of ticks between two calls that are rejected. */
+    private static final int REDIAL_TICKS = 8;
+
     private final EventQueue events;
     private final SplittableRandom random;
     private final SimulationOptions.Network options;
@@ -93,6 +103,7 @@ final class SimulatedNetwork {
     private final TreeMap<Direction, Integer> trickling = new TreeMap<>();
 
     private long lastLink;
+    private boolean deliversRejections;
 
     SimulatedNetwork(
             EventQueue events, SplittableRandom random, SimulationOptions.Network options, StaleMessages leftovers) {
@@ -158,7 +169,39 @@ final class SimulatedNetwork {
                 if (possible && find(a, b) == null && random.nextInt(4) == 0) {
                     connect(a, b);
                 }
+                if (deliversRejections) {
+                    reject(a, b);
+                    reject(b, a);
+                }
             }
+        }
+    }
+
+    /** From now on, a rejected caller gets the other peer's report. All peers must have addresses, and belong to one ensemble. */
+    void deliverRejections() {
+        deliversRejections = true;
+    }
+
+    /** A peer rejects a caller that is not a member, and the probe of a member with a smaller id, which must not dial it. */
+    private void reject(PeerId caller, PeerId callee) {
+        Endpoint calling = endpoint(caller);
+        boolean calls = calling.isUp()
+                && endpoint(callee).isUp()
+                && calling.isConfiguredWith(callee)
+                && calling.reaches(callee)
+                && find(caller, callee) == null
+                && !isBlocked(caller, callee)
+                && !isBlocked(callee, caller);
+        boolean rejected =
+                calls && (caller.compareTo(callee) < 0 || !endpoint(callee).isConfiguredWith(caller));
+        MembershipReport report = rejected ? endpoint(callee).report() : null;
+        if (report != null && random.nextInt(REDIAL_TICKS) == 0) {
+            int process = calling.incarnation();
+            events.in(1 + random.nextInt(options.delayMax()), () -> {
+                if (calling.incarnation() == process) {
+                    calling.rejected(callee, report);
+                }
+            });
         }
     }
 

@@ -9,6 +9,7 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.paxos.PaxosMessage;
 import io.fluxkeeper.core.consensus.zab.ZabMessage;
 import io.fluxkeeper.core.journal.DataDirectoryException;
@@ -70,6 +71,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private final Map<Long, Integer> recipeStreams = new TreeMap<>();
 
     private @Nullable Replica replica;
+    private @Nullable Ensemble ensemble;
     private @Nullable SimulatedStoreThread transfers;
     private @Nullable SimulatedBlobThread values;
     private @Nullable SimulatedRepairThread repairs;
@@ -216,7 +218,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     void start() {
         incarnation++;
         Recovered recovered = recover();
-        Ensemble ensemble = simulation.ensembleOf(id);
+        ensemble = simulation.ensembleOf(id);
         line = ensemble.peers();
         simulation.relocations().started(ensemble);
         places = new TreeMap<>();
@@ -627,6 +629,16 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         int theyKnow = simulation.peer(peer).knows();
         boolean greets = Math.min(knows, theyKnow) > SemanticsVersion.FOUNDING;
         input(new Input.LinkUp(peer, link, theyKnow, greets));
+    }
+
+    @Override
+    public @Nullable MembershipReport report() {
+        return ensemble.report();
+    }
+
+    @Override
+    public void rejected(PeerId by, MembershipReport report) {
+        input(new Input.Excluded(by, report));
     }
 
     @Override

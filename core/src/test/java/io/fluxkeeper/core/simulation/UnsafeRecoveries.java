@@ -37,6 +37,7 @@ final class UnsafeRecoveries {
     private final Simulation simulation;
     private final SplittableRandom random;
     private final boolean atWork;
+    private final boolean majorityReturns;
     /** Whether every peer has the flag from its first start on, in which case later starts ignore it. */
     private boolean leftEverywhere;
 
@@ -49,7 +50,8 @@ final class UnsafeRecoveries {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 41);
         this.atWork = simulation.has(Scenario.UNSAFE_RECOVERIES);
-        this.leftEverywhere = atWork && seed % 3 == 0;
+        this.majorityReturns = Scenarios.of(seed).majorityReturns();
+        this.leftEverywhere = atWork && !majorityReturns && seed % 3 == 0;
     }
 
     boolean isAtWork() {
@@ -122,6 +124,10 @@ final class UnsafeRecoveries {
     /** Repeatedly stops or isolates some peers for a long time, then reconnects all. */
     void partAndMeet() {
         simulation.trace().event("phase", 7, () -> "peers are parted, and the operator accepts what is lost");
+        if (majorityReturns) {
+            new ReturningMajority(simulation, random).run();
+            return;
+        }
         for (int rounds = 1 + random.nextInt(3); rounds > 0; rounds--) {
             part();
             run(50 + random.nextInt(PARTED_TICKS_MAX));

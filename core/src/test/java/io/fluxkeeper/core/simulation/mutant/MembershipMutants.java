@@ -134,6 +134,20 @@ final class MembershipMutants {
                             "counts && !other.isNewerThan(ours.committed())")
                     .whereLossIsAccepted(),
             Mutant.of(
+                            "eligibility: a superseded peer votes",
+                            "a returning majority stops",
+                            "consensus/membership/Eligibility",
+                            "case SUPERSEDED, NO_ENSEMBLE -> Permission.NONE;",
+                            "case SUPERSEDED -> Permission.LEAD; case NO_ENSEMBLE -> Permission.NONE;")
+                    .whereAMajorityReturns(),
+            Mutant.of(
+                            "eligibility: a restart forgets a supersession",
+                            "a returning majority stops",
+                            "journal/EnsembleFile",
+                            "            append(text, SUPERSEDED, successor);\n",
+                            "")
+                    .whereAMajorityReturns(),
+            Mutant.of(
                             "restore: a founder without the backup may lead",
                             DISAGREEMENT + ", liveness",
                             "consensus/LinkedPeer",

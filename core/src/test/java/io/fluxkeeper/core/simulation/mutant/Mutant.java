@@ -85,6 +85,10 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, checkers, edits, 3_000_000);
     }
 
+    Mutant whereAMajorityReturns() {
+        return new Mutant(name, checkers, edits, 3_500_000);
+    }
+
     /** Runs this mutant with seeds that use blobs. */
     Mutant whereValuesAreLarge() {
         return new Mutant(name, checkers, edits, 10_000_001);
