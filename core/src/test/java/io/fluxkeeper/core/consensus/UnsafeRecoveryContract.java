@@ -6,8 +6,12 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.MembershipReport;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +66,7 @@ public abstract class UnsafeRecoveryContract {
         majorityHistory = List.copyOf(cluster.canonical());
         cluster.canonical().subList(1, majorityHistory.size()).clear();
         restartWithAcceptLoss(1);
+        assertThat(host(1).status().note()).startsWith("--accept-loss: if no leader is elected in time");
         runUntilServing(1);
         Zxid written = host(1).propose("alone");
         cluster.ticks(5);
@@ -113,13 +118,11 @@ public abstract class UnsafeRecoveryContract {
         assertThat(host(3).disk().recover().acceptedEpoch())
                 .as("peer 3 has made a promise to peer 1")
                 .isGreaterThanOrEqualTo(voters(1).leadership());
+        expectMajorityHistory();
         if (restartsMeanwhile) {
-            cluster.crash(host(3));
-            cluster.settle();
-            cluster.restart(host(3));
+            restart(3);
         }
 
-        expectMajorityHistory();
         cluster.healAll();
 
         runUntilServing(2, 3);
@@ -160,6 +163,32 @@ public abstract class UnsafeRecoveryContract {
         cluster.restart(host(1));
 
         assertThat(host(1).status().membership()).isEqualTo(Membership.LEARNER);
+    }
+
+    @Test
+    void supersededPeerStaysStoppedAndSaysWhyAfterALinkHasBroughtTheConfiguration() {
+        split(3, 1);
+        continueAlone();
+        TreeSet<PeerId> members = new TreeSet<>(List.of(new PeerId(1)));
+        host(1).handle(new Input.MemberListStored(members, new TreeMap<>(Map.of(new PeerId(1), "peer1:1:2"))));
+        cluster.settle();
+        VoterSet recovered = voters(1);
+        Input.Excluded rejection = new Input.Excluded(new PeerId(1), new MembershipReport(recovered, new TreeMap<>()));
+        host(2).handle(rejection);
+        host(3).handle(rejection);
+        cluster.ticks(100);
+        assertThat(List.of(host(2), host(3))).noneMatch(BroadcastHost::isServing);
+
+        members.add(new PeerId(2));
+        host(1).handle(new Input.MemberListStored(
+                members, new TreeMap<>(Map.of(new PeerId(1), "peer1:1:2", new PeerId(2), "new:1:2"))));
+        cluster.healAll();
+        cluster.ticks(100);
+
+        assertThat(List.of(host(2), host(3))).allSatisfy(host -> {
+            assertThat(voters(host.id().value())).isEqualTo(recovered);
+            assertThat(host.status().note()).contains("the ensemble has continued without this peer");
+        });
     }
 
     /** Peer 1 yields to the majority, which then loses the disk of peer 3. */
