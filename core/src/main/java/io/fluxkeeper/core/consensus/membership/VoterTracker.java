@@ -237,9 +237,9 @@ public final class VoterTracker {
             return;
         }
         PersistedMembership next = persisted;
+        boolean leftIntact = false;
         JointConfig theirs = peerState.members();
         JointConfig ours = persisted.members();
-        boolean leftIntact = false;
         if (theirs != null && ours != null) {
             ForcedConfigResolver resolver =
                     new ForcedConfigResolver(ensemble.self(), ours, serves, callbacks.promised());
@@ -278,8 +278,10 @@ public final class VoterTracker {
                     : persisted.with(next).withDisplaced(new DisplacedConfig(ours, callbacks.lastCommitted()));
         }
         DisplacedConfig displaced = persisted.displaced();
-        boolean returns = displaced != null && !next.committed().isNewerThan(ours.committed());
-        return persisted.with(returns ? next.merge(displaced.members()) : next).withDisplaced(null);
+        JointConfig known = displaced == null || next.committed().isNewerThan(ours.committed())
+                ? next
+                : next.merge(displaced.members());
+        return persisted.with(known).withDisplaced(null);
     }
 
     /** Whether this peer has at most made promises under that forced configuration. A promise takes nothing from a log. */
@@ -317,8 +319,8 @@ public final class VoterTracker {
 
     /** The epoch or ballot that an unsafe recovery must exceed: those of all known configurations, and the connected peers' promises. */
     public long newestLeadership() {
-        LongStream configurations =
-                Stream.of(supersededBy(), committed()).filter(Objects::nonNull).mapToLong(VoterSet::leadership);
+        LongStream configurations = Stream.concat(Stream.ofNullable(supersededBy()), Stream.ofNullable(committed()))
+                .mapToLong(VoterSet::leadership);
         return LongStream.concat(configurations, received.values().stream().mapToLong(MembershipState::promised))
                 .max()
                 .orElse(0);
