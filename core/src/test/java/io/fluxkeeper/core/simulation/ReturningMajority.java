@@ -67,6 +67,7 @@ final class ReturningMajority {
     /** Returns the lost peers that the operator has removed. */
     private List<SimulatedPeer> loseAndRecover() {
         lost.forEach(peer -> peer.crash(random.nextBoolean()));
+        runUntil("the survivors notice", () -> survivors.stream().noneMatch(ReturningMajority::serves));
         PeerId flagged = survivors.get(0).id;
         simulation.acceptedLoss().acceptAt(flagged);
         simulation.faults().restart(flagged, 1);
