@@ -125,6 +125,11 @@ public final class BroadcastHost implements Effects {
         ensemble = new Ensemble(id(), peers);
     }
 
+    /** Reports for that many ticks that a peer of another ensemble counts this one as a member. */
+    void claim(PeerId by, int ticks) {
+        ensemble.foreign().recordContact(by, 1, true, ticks);
+    }
+
     boolean knows(PeerId other) {
         return ensemble.peers().contains(other);
     }

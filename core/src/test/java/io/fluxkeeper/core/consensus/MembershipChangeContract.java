@@ -486,6 +486,17 @@ public abstract class MembershipChangeContract {
         assertThat(served(cluster, 2, 3)).isTrue();
     }
 
+    @Test
+    void soleVoterDoesNotServeWhileAnotherEnsembleClaimsIt() {
+        BroadcastCluster cluster = serving(1, 1);
+
+        cluster.host(1).claim(new PeerId(2), 100);
+        cluster.ticks(50);
+
+        assertThat(cluster.host(1).status().note()).contains("peers [2] count this peer as a member");
+        cluster.runUntil("it serves once the claims have ended", cluster::allServe);
+    }
+
     private static void runsTwice(BroadcastCluster cluster, int id) {
         cluster.host(id).handle(new Input.DuplicateId(new PeerId(1), "peer " + id + " runs already"));
     }

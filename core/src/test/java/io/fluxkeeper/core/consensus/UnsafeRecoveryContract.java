@@ -112,13 +112,15 @@ public abstract class UnsafeRecoveryContract {
         continueAlone();
         cluster.heal(host(1), host(2)); // peer 2 reports that it serves
         cluster.cut(host(2), host(3));
+        expectMajorityHistory();
+        host(3).checkpoint(); // so that it still knows which entries are committed
+        restart(3);
         cluster.heal(host(1), host(3));
-        ticksDelaying(10, 2, 1);
-        assertThat(List.of(voters(2), voters(3))).containsOnly(voters(1));
+        ticksDelaying(8, 2, 1);
+        assertThat(voters(3)).isEqualTo(voters(1)).matches(VoterSet::isForced);
         assertThat(host(3).disk().recover().acceptedEpoch())
                 .as("peer 3 has made a promise to peer 1")
                 .isGreaterThanOrEqualTo(voters(1).leadership());
-        expectMajorityHistory();
         if (restartsMeanwhile) {
             restart(3);
         }
@@ -188,6 +190,36 @@ public abstract class UnsafeRecoveryContract {
         assertThat(List.of(host(2), host(3))).allSatisfy(host -> {
             assertThat(voters(host.id().value())).isEqualTo(recovered);
             assertThat(host.status().note()).contains("the ensemble has continued without this peer");
+        });
+    }
+
+    @Test
+    void lostPeersThatHaveOnlyHeardOfTheNewVotersElectNoLeader() {
+        split(3, 1);
+        host(3).checkpoint();
+        cluster.crash(host(2));
+        cluster.crash(host(3));
+        BroadcastDisk replaced = host(2).copyOfDisk();
+        host(2).wipe();
+        continueAlone();
+        host(2).lineage = Lineage.GOES_ON;
+        cluster.healAll();
+        cluster.restart(host(2));
+        cluster.runUntil("the recovery is final", () -> !voters(1).isForced());
+        cluster.crash(host(2));
+        expectMajorityHistory();
+        cluster.restart(host(3));
+        cluster.settle();
+        assertThat(voters(3)).isEqualTo(voters(1));
+        cluster.crash(host(1));
+
+        host(2).restore(replaced);
+        cluster.restart(host(2));
+        cluster.ticks(100);
+
+        assertThat(List.of(host(2), host(3))).allSatisfy(host -> {
+            assertThat(host.role()).isNotEqualTo(Role.LEADING);
+            assertThat(host.status().note()).contains("the voters have changed while this peer was away");
         });
     }
 
