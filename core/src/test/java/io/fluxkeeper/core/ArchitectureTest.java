@@ -160,7 +160,8 @@ class ArchitectureTest {
                 "scrub",
                 "backup",
                 "admission",
-                "replica");
+                "replica",
+                "worker");
         for (int i = 0; i < order.size(); i++) {
             String[] later = order.subList(i + 1, order.size()).stream()
                     .map(name -> "io.fluxkeeper.core." + name + "..")

@@ -83,6 +83,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
 
     private ArrayDeque<JournalBatch> unsynced = new ArrayDeque<>();
     private boolean syncing;
+    /** A trim of the journal that waits for the running fsync. */
+    private @Nullable Zxid trimAfterSync;
     /** The durations of the next fsyncs; later ones are random. */
     private final ArrayDeque<Integer> syncDelays = new ArrayDeque<>();
 
@@ -300,6 +302,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private void gone() {
         unsynced = new ArrayDeque<>();
         syncing = false;
+        trimAfterSync = null;
         syncDelays.clear();
         paused = false;
         stopping = false;
@@ -374,7 +377,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             return;
         }
         Effect.Status status = view().status();
-        if (damaged && status.serving() && disk.membership() == Membership.FOUNDED && isIntact()) {
+        if (damaged && status.serving() && disk.membership() == Membership.FOUNDED && values.areIntact()) {
             damaged = false;
             event(7, () -> "is healed");
         }
@@ -382,22 +385,11 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         if (replica != null) {
             repairs.tick();
         }
-        if (replica != null) {
-            trying(transfers::repairStep);
-        }
     }
 
     /** Marks the disk as damaged, for callers that damage it directly. */
     void markDamaged() {
         damaged = true;
-    }
-
-    /** Whether no value is damaged. Only the scrubber discovers that a lost value is no longer needed. */
-    private boolean isIntact() {
-        if (!values.areIntact()) {
-            trying(transfers::scrub);
-        }
-        return values.areIntact();
     }
 
     void input(Input input) {
@@ -410,6 +402,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
         if (input instanceof ReplicaInput.Subscribed subscribed && hasClient(subscribed.connection())) {
             watching.add(subscribed.connection());
+        }
+        if (input instanceof ReplicaInput.ChangesRead) {
+            changeReads--;
         }
         mailbox.add(input);
         wakeUp();
@@ -520,6 +515,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     }
 
     void trim(Zxid zxid) throws IOException {
+        trimAfterSync = syncing ? zxid : null;
         if (!syncing) {
             disk.trim(zxid);
         }
@@ -527,10 +523,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
 
     void readChanges(ReplicaEffect.ReadChanges request) {
         changeReads++;
-        transfers.readChanges(request, changes -> {
-            changeReads--;
-            take(changes);
-        });
+        transfers.readChanges(request);
     }
 
     void linkWith(SortedMap<PeerId, String> wanted) {
@@ -551,6 +544,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             event(9, () -> "stops");
             disk.append(List.copyOf(unsynced));
             disk.close(view().applied());
+            transfers.finish();
             gone();
             simulation.faults().stopped(id);
         }
@@ -598,6 +592,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         disk.append(batches);
         syncing = false;
         input(new Input.Persisted(batches.get(group - 1).number()));
+        if (trimAfterSync != null) {
+            trim(trimAfterSync);
+        }
         sync();
         if (!idleDue) {
             idleDue = true;

@@ -80,12 +80,7 @@ final class SimulatedPorts implements PeerPort, StoragePort, ReplicaListener {
 
     @Override
     public void applyDelta(StateDelta delta) {
-        peer.trying(() -> {
-            peer.transfers().fold(store -> store.stage(delta));
-            if (delta.ahead() != null) {
-                peer.transfers().commitAhead(delta.ahead());
-            }
-        });
+        peer.trying(() -> peer.transfers().apply(delta));
     }
 
     @Override

@@ -120,8 +120,4 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
         }
         return hasRead || task != null ? 0 : WorkerThread.UNTIL_WOKEN;
     }
-
-    BlobFiles files() {
-        return values;
-    }
 }

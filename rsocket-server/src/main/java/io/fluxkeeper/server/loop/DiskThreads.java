@@ -43,7 +43,7 @@ public record DiskThreads(JournalThread journal, StoreThread store, BlobThread b
 
     @Override
     public void erasePurged(PurgeErasure.Request request) {
-        store.erasePurged(request, blobs.files());
+        store.erasePurged(request);
     }
 
     @Override

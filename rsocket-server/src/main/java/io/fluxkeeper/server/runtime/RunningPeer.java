@@ -31,7 +31,6 @@ import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaLoop;
 import io.fluxkeeper.server.loop.ReplicaMailbox;
-import io.fluxkeeper.server.loop.ScrubSchedule;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreThread;
 import io.fluxkeeper.server.loop.WorkerThread;
@@ -194,8 +193,8 @@ public final class RunningPeer implements ReplicaListener {
         ReplicaMailbox inputs = loop.mailbox();
 
         int rank = config.ensemble().headMap(config.id()).size();
-        StoreThread store =
-                new StoreThread(opened.store(), opened.stores(), inputs, config.store(), rank, meters, this::failed);
+        StoreThread store = new StoreThread(
+                opened.store(), opened.stores(), opened.values(), inputs, config.store(), rank, meters, this::failed);
         store.start();
         closeLater(crash -> crash ? store.kill() : store.stop());
         JournalThread journal = new JournalThread(
@@ -217,10 +216,7 @@ public final class RunningPeer implements ReplicaListener {
         BlobThread values = new BlobThread(opened.values(), inputs, meters, this::failed);
         values.start();
         closeLater(crash -> values.stop());
-        ScrubSchedule scrub =
-                new ScrubSchedule(store, opened.values(), config.store().scrub(), meters);
-        scrub.start();
-        lastCheck = () -> store.lookForDamage((inUse, files) -> scrub.checkBeforeStop(inUse));
+        lastCheck = store::checkBeforeStop;
         replicaThread.start();
         closeLater(crash -> {
             loop.stop();

@@ -79,7 +79,7 @@ final class PeerRepair implements RepairPolicy.Peer {
 
     @Override
     public void offerBlocks(StateChunk blocks) {
-        PeerStorage.now(() -> host.store().offerBlocks(blocks));
+        host.offerBlocks(blocks);
     }
 
     @Override

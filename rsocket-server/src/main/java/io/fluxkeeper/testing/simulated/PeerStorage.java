@@ -10,22 +10,24 @@ import io.fluxkeeper.core.repair.PurgeErasure;
 import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.replica.host.StoragePort;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.StateSlice;
+import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.core.store.StateSwitch;
-import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
+import io.fluxkeeper.core.worker.SizedDelta;
+import io.fluxkeeper.core.worker.StoreHost;
+import io.fluxkeeper.core.worker.StoreWorker;
 import io.fluxkeeper.server.loop.Mailbox;
+import io.fluxkeeper.server.loop.ScrubSchedule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -39,18 +41,27 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage of one simulated peer. It does the work of a real server's journal and store threads, in virtual time.
+ * The storage of one simulated peer. It writes the journal and runs the server's {@link StoreWorker}, in virtual time.
  */
-final class PeerStorage implements StoragePort {
+final class PeerStorage implements StoragePort, StoreHost {
     private static final long SYNC_NANOS_MAX = Duration.ofMillis(4).toNanos();
 
+    /** The time from one step of the worker to the next, if it has more to do. */
+    private static final long STEP_NANOS = Duration.ofMillis(1).toNanos();
+
     /**
-     * The checkpoint interval. It is shorter than a server's, so that short scenarios also exercise journal trimming.
+     * Checkpoints are more frequent than a server's, so that short scenarios also exercise journal trimming. Their size
+     * does not depend on the heap, so that a seed gives the same run in every JVM.
      */
-    private static final long COMMIT_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final StoreWorker.Settings SETTINGS = new StoreWorker.Settings(
+            4 << 20,
+            Duration.ofSeconds(1).toNanos(),
+            ScrubSchedule.Settings.DEFAULT.interval().toNanos(),
+            ScrubSchedule.Settings.DEFAULT.bytesPerSecond());
 
     private static final int CHUNK_BYTES = 256 << 10;
 
+    private final Timeline timeline;
     private final VirtualLoop process;
     private final Mailbox mailbox;
     private final RandomGenerator random;
@@ -63,36 +74,93 @@ final class PeerStorage implements StoragePort {
     /** The snapshots that are held open for other peers to fetch, by transfer id. */
     private final Map<Long, StateStore.Pin> offered = new HashMap<>();
 
-    private final RewriteInputs rewriteInputs;
-    private final PurgeErasure erasure;
-    private SelfRepairingStore store;
-    private boolean commitDue;
+    private final Consumer<String> warnings;
+    private final StoreWorker worker;
+
+    /** When the worker runs next. */
+    private long wakeAtNanos = Long.MAX_VALUE;
 
     /** An I/O task. In-memory files throw only if there is a bug. */
-    interface DiskWork {
+    private interface DiskWork {
         void run() throws IOException;
     }
 
     PeerStorage(
+            Timeline timeline,
             VirtualLoop process,
             Mailbox mailbox,
             RandomGenerator random,
             PeerRecovery.Recovered recovered,
-            VersionedStateFiles states,
+            PeerDisk disk,
             Consumer<String> warnings) {
+        this.timeline = timeline;
         this.process = process;
         this.mailbox = mailbox;
         this.random = random;
         this.journal = recovered.journal();
-        this.rewriteInputs = new RewriteInputs(mailbox::internal, warnings, () -> {});
-        this.store = new SelfRepairingStore(recovered.store(), recovered.stores(), rewriteInputs);
-        this.erasure = new PurgeErasure(warnings);
-        this.states = states;
+        this.warnings = warnings;
+        this.states = disk.states();
         this.stores = recovered.stores();
         this.values = recovered.values();
-        if (store.uncommittedBytes() > 0) {
-            now(this::commit);
+        int rank = disk.configuredPeers().headSet(disk.id()).size();
+        this.worker = new StoreWorker(recovered.store(), stores, values, SETTINGS, rank, this);
+        wakeIn(0);
+    }
+
+    /** Does what a server does on its store thread. */
+    private void onWorker(DiskWork work) {
+        now(() -> {
+            work.run();
+            wakeIn(Math.max(STEP_NANOS, worker.runDueWork()));
+        });
+        states.synced();
+    }
+
+    private void wakeIn(long delayNanos) {
+        long at = timeline.nanos() + delayNanos;
+        if (at < wakeAtNanos) {
+            wakeAtNanos = at;
+            process.after(delayNanos, () -> {
+                if (wakeAtNanos == at) {
+                    wakeAtNanos = Long.MAX_VALUE;
+                    onWorker(() -> {});
+                }
+            });
         }
+    }
+
+    @Override
+    public long nanoTime() {
+        return timeline.nanos();
+    }
+
+    @Override
+    public long timeOfDayMillis() {
+        return timeline.millis();
+    }
+
+    @Override
+    public long spareDiskBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void submit(ReplicaInput input) {
+        mailbox.internal(input);
+    }
+
+    /** Does nothing, because a scenario's history shows only what is unusual. */
+    @Override
+    public void info(String message) {}
+
+    @Override
+    public void warn(String message) {
+        warnings.accept(message);
+    }
+
+    @Override
+    public void error(String message) {
+        warnings.accept(message);
     }
 
     @Override
@@ -116,43 +184,20 @@ final class PeerStorage implements StoragePort {
 
     @Override
     public void applyDelta(StateDelta delta) {
-        now(() -> store.stage(delta));
-        if (!commitDue) {
-            commitDue = true;
-            process.after(COMMIT_NANOS, () -> now(this::commit));
-        }
-    }
-
-    private void commit() throws IOException {
-        commitDue = false;
-        store.commit();
-        if (store.isRewriting()) {
-            return;
-        }
-        compact(false);
-        submit(new Input.Checkpointed(store.meta().applied()));
-    }
-
-    private void compact(boolean force) throws IOException {
-        boolean cleaning = true;
-        while (cleaning) {
-            cleaning = store.reclaimStep(force);
-        }
-        states.synced();
+        onWorker(() -> worker.apply(SizedDelta.of(delta)));
     }
 
     @Override
     public void readChanges(ReplicaEffect.ReadChanges request) {
-        now(() -> mailbox.internal(ReplicaInput.ChangesRead.of(
-                store.read(StateTable.ofBlock(request.fromKey()), request.fromKey(), request.bytesMax()))));
+        onWorker(() -> worker.readChanges(request));
     }
 
     @Override
     public void loadState() {
         now(() -> {
             StateMachine.Loader loader = StateMachine.loader();
-            store.load(loader);
-            mailbox.internal(new ReplicaInput.StateLoaded(loader.finish(store.meta())));
+            store().load(loader);
+            mailbox.internal(new ReplicaInput.StateLoaded(loader.finish(store().meta())));
         });
     }
 
@@ -173,29 +218,20 @@ final class PeerStorage implements StoragePort {
 
     @Override
     public void rewriteRows(StateSlice slice) {
-        now(() -> store.accept(slice));
+        onWorker(() -> store().accept(slice));
     }
 
     @Override
     public void erasePurged(PurgeErasure.Request request) {
-        now(() -> {
-            PurgeErasure.Status status = erasure.step(request, store, values);
-            if (status == PurgeErasure.Status.NEEDS_CHECKPOINT) {
-                commit();
-            } else {
-                compact(true);
-            }
-            mailbox.internal(new ReplicaInput.ErasureStep(status));
-        });
+        onWorker(() -> worker.erasePurged(request));
     }
 
     SelfRepairingStore store() {
-        return store;
+        return worker.store();
     }
 
-    /** Continues to replace the state file if it is damaged. */
-    void repairStep() {
-        now(store::repairStep);
+    void offerBlocks(StateChunk blocks) {
+        onWorker(() -> store().offerBlocks(blocks));
     }
 
     @Override
@@ -214,7 +250,7 @@ final class PeerStorage implements StoragePort {
 
     @Override
     public void serving(boolean following) {
-        now(() -> stores.onServing(following));
+        onWorker(() -> stores.onServing(following));
     }
 
     /**
@@ -226,7 +262,7 @@ final class PeerStorage implements StoragePort {
     void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
         Effect.SnapshotStep step = transfer.step();
         if (step instanceof Effect.PinSnapshot offer) {
-            now(() -> offer(offer.transfer()));
+            onWorker(() -> offer(offer.transfer()));
         } else if (step instanceof Effect.ReleaseSnapshot release) {
             release(release.transfer());
         } else if (step instanceof Effect.FetchSnapshot fetch) {
@@ -234,18 +270,13 @@ final class PeerStorage implements StoragePort {
         } else if (step instanceof Effect.DiscardSnapshot discard) {
             states.delete(discard.file());
         } else if (step instanceof Effect.InstallSnapshot install) {
-            now(() -> StateSwitch.run(
-                    stores,
-                    store,
-                    install.file(),
-                    install.keepOld(),
-                    opened -> store = new SelfRepairingStore(opened, stores, rewriteInputs)));
-            states.synced();
+            onWorker(() -> worker.install(install.file(), install.keepOld()));
         }
     }
 
     private void offer(long transfer) throws IOException {
-        StateStore.Pin pin = store.pin();
+        store().commit();
+        StateStore.Pin pin = store().pin();
         offered.put(transfer, pin);
         submit(new Input.SnapshotPinned(
                 transfer, pin.meta().applied(), pin.meta().chain(), pin.meta().digest()));
@@ -254,7 +285,7 @@ final class PeerStorage implements StoragePort {
     private void release(long transfer) {
         StateStore.Pin pin = offered.remove(transfer);
         if (pin != null) {
-            now(pin::close);
+            onWorker(pin::close);
             submit(new Input.SnapshotReleased(transfer));
         }
     }
@@ -285,10 +316,10 @@ final class PeerStorage implements StoragePort {
     }
 
     private void submit(Input input) {
-        mailbox.internal(new ReplicaInput.Consensus(input));
+        submit(new ReplicaInput.Consensus(input));
     }
 
-    static void now(DiskWork work) {
+    private static void now(DiskWork work) {
         try {
             work.run();
         } catch (IOException defect) {

@@ -15,6 +15,7 @@ import io.fluxkeeper.core.replica.host.EffectExecutor;
 import io.fluxkeeper.core.replica.host.PeerPort;
 import io.fluxkeeper.core.replica.host.ReplicaListener;
 import io.fluxkeeper.core.state.PeerRecovery;
+import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.server.client.ClientListener;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontPort;
@@ -79,7 +80,7 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
                 (part, why) -> failed(why));
         this.status = replica.view().status();
         this.mailbox = loop.mailbox();
-        this.storage = new PeerStorage(process, mailbox, random, recovered, disk.states(), this::warn);
+        this.storage = new PeerStorage(timeline, process, mailbox, random, recovered, disk, this::warn);
         this.repair = new PeerRepair(this, mesh, disk.repairDirectory(), restart);
         this.listener = new ClientListener(
                 FrontServices.of(mailbox, clients, ClientLimits.DEFAULT, Operators.NONE),
@@ -109,6 +110,10 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
 
     SelfRepairingStore store() {
         return storage.store();
+    }
+
+    void offerBlocks(StateChunk blocks) {
+        storage.offerBlocks(blocks);
     }
 
     PeerRepair repair() {
@@ -146,7 +151,6 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
 
     private void tick() {
         mailbox.tick();
-        storage.repairStep();
         process.after(TICK_NANOS, this::tick);
     }
 

@@ -98,29 +98,6 @@ public final class FakeStore implements StateStore, StateStores {
         throw new AssertionError("nobody repairs here");
     }
 
-    /** The steps of each round of blob compaction, and the rows that it reads. */
-    int roundSteps;
-
-    long roundBytes;
-    int rounds;
-    int stepsLeft;
-
-    @Override
-    public boolean reclaimStep(boolean force) {
-        if (stepsLeft > 0) {
-            stepsLeft--;
-        } else if (force) {
-            rounds++;
-            stepsLeft = roundSteps;
-        }
-        return stepsLeft > 0;
-    }
-
-    @Override
-    public long reclaimCost() {
-        return roundBytes;
-    }
-
     @Override
     public String fileName() {
         return name;

@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.journal.FaultyFiles;
+import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.StateChange;
@@ -12,6 +15,7 @@ import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateTable;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -239,12 +243,21 @@ class StoreThreadTest {
         thread = new StoreThread(
                 store,
                 store,
+                noBlobs(),
                 mailbox,
                 settings,
                 0,
                 new PeerMeters(registry, 1),
                 (part, cause) -> failures.add(part + ": " + cause.getMessage()));
         thread.start();
+    }
+
+    private static BlobFiles noBlobs() {
+        try {
+            return BlobFiles.open(new FaultyFiles(), JournalSettings.DEFAULT);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static StateDelta delta(long counter, int changes) {

@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,8 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.journal.JournalSettings;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -9,13 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReclaimScheduleTest {
-    private final FakeStore store = new FakeStore();
+    private final CountedRounds store = new CountedRounds();
     private long millis;
     private long spareBytes = Long.MAX_VALUE;
 
     /** It is not this peer's turn at time 0. */
-    private final ReclaimSchedule schedule =
-            new ReclaimSchedule(new BackgroundPace(1, () -> millis * 1_000_000, () -> millis), () -> spareBytes);
+    private final ReclaimSchedule schedule = new ReclaimSchedule(
+            new BackgroundPace(1, () -> millis * 1_000_000, () -> millis),
+            JournalSettings.DEFAULT.segmentBytes(),
+            () -> spareBytes);
 
     @ParameterizedTest
     @CsvSource({"1, 60", "400, 3", "100000, 1"})
@@ -87,7 +90,7 @@ class ReclaimScheduleTest {
     @Test
     void aRequestHurriesTheCurrentRoundAndGetsANewOne() throws IOException {
         startARoundThatRests();
-        schedule.request(Duration.ZERO);
+        schedule.request(0);
         runUntilItRests();
         assertThat(store.rounds).isEqualTo(2);
         assertThat(store.stepsLeft).isZero();

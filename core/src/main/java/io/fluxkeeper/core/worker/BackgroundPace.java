@@ -1,10 +1,9 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.worker;
 
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The one pace of the store thread's work that can wait. A step is timed by the clock, so the rest after it grows while requests compete for the CPU or the
+ * The one pace of the store worker's work that can wait. A step is timed by the clock, so the rest after it grows while requests compete for the CPU or the
  * disk. The peers also take turns by the time of day, so that a quorum is always undisturbed. Wrong clocks only make turns overlap.
  */
 final class BackgroundPace {
@@ -12,7 +11,7 @@ final class BackgroundPace {
     private static final int REST_PER_STEP = 5;
 
     /** Limits that rest. A step also seems long if the whole process was paused during it. */
-    private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long REST_NANOS_MAX = 5 * Nanos.SECOND;
 
     /** With three turns, those who share one are a minority of three, five or more peers. */
     private static final int TURNS = 3;
@@ -39,10 +38,10 @@ final class BackgroundPace {
 
     /** Returns 0 if a step may run now, and otherwise the time after which to ask again. */
     long waitNanos() {
-        return reserved ? TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS) : untilNextStepNanos();
+        return reserved ? TURN_MILLIS * Nanos.MILLISECOND : untilNextStepNanos();
     }
 
-    /** Like {@link #waitNanos}, but keeps the next step for the caller, who must ask again. Work that a timer starts would otherwise always come second. */
+    /** Like {@link #waitNanos}, but keeps the next step for the caller, who must ask again. Work that asks last would otherwise never get a step. */
     long reserveStep() {
         long wait = untilNextStepNanos();
         reserved = wait > 0;
@@ -52,18 +51,17 @@ final class BackgroundPace {
     private long untilNextStepNanos() {
         long sinceTurn = millisSinceTurn(0);
         long untilTurn = sinceTurn < TURN_MILLIS ? 0 : TURNS * TURN_MILLIS - sinceTurn;
-        return Math.max(TimeUnit.MILLISECONDS.toNanos(untilTurn), restUntilNanos - now());
+        return Math.max(untilTurn * Nanos.MILLISECOND, restUntilNanos - now());
     }
 
     /** Shortens a delay so that it ends when a turn of this peer begins. A delay without such a moment stays as it is. */
     long toTurn(long delayNanos) {
-        long shorter =
-                delayNanos - TimeUnit.MILLISECONDS.toNanos(millisSinceTurn(TimeUnit.NANOSECONDS.toMillis(delayNanos)));
+        long shorter = delayNanos - millisSinceTurn(delayNanos / Nanos.MILLISECOND) * Nanos.MILLISECOND;
         return shorter > 0 ? shorter : delayNanos;
     }
 
     long untilNextTurnNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(TURNS * TURN_MILLIS - millisSinceTurn(0));
+        return (TURNS * TURN_MILLIS - millisSinceTurn(0)) * Nanos.MILLISECOND;
     }
 
     private long millisSinceTurn(long afterMillis) {

@@ -1,23 +1,19 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.core.worker;
 
 import io.fluxkeeper.core.store.StateStore;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Decides when the store looks for unreferenced blobs without a reason of its own, and how fast a round runs. Confined to the store thread. */
+/** Decides when the store looks for unreferenced blobs without a reason of its own, and how fast a round runs. */
 final class ReclaimSchedule {
     private static final long INTERVAL_SECONDS_MIN = 60;
     private static final long INTERVAL_SECONDS_MAX = 3_600;
 
-    /** A round reads the whole state, so a large state gets fewer rounds. They read this much on average. */
-    private static final long ROW_BYTES_PER_SECOND = 256 << 10;
-
-    /** The least {@link #garbageBytesMax}. */
-    private static final long GARBAGE_BYTES_MIN = 16 << 20;
+    /** A round reads the whole state, so a large state gets fewer rounds. On average, they take this long to read a journal segment's size. */
+    private static final long SECONDS_PER_SEGMENT = 64;
 
     private final BackgroundPace pace;
+    private final long segmentBytes;
     private final LongSupplier spareDiskBytes;
     private long roundAtNanos;
 
@@ -33,7 +29,9 @@ final class ReclaimSchedule {
     /** The growth of the journal since the latest round began. All of it may be garbage. */
     private long loggedBytes;
 
-    ReclaimSchedule(BackgroundPace pace, LongSupplier spareDiskBytes) {
+    /** @param segmentBytes the size of a journal segment, which is the unit of all sizes here */
+    ReclaimSchedule(BackgroundPace pace, long segmentBytes, LongSupplier spareDiskBytes) {
+        this.segmentBytes = segmentBytes;
         this.spareDiskBytes = spareDiskBytes;
         this.pace = pace;
         this.roundAtNanos = pace.now();
@@ -41,9 +39,9 @@ final class ReclaimSchedule {
     }
 
     /** Asks for a round at full speed, which starts after this delay, or when the current round has ended. */
-    void request(Duration delay) {
-        long at = pace.now() + delay.toNanos();
-        roundAtNanos = requested && roundAtNanos - at < 0 ? roundAtNanos : at;
+    void request(long delayNanos) {
+        long at = pace.now() + delayNanos;
+        roundAtNanos = requested ? Nanos.earlier(roundAtNanos, at) : at;
         requested = true;
         urgent = true;
     }
@@ -51,7 +49,7 @@ final class ReclaimSchedule {
     /** Keeps rounds coming at the shortest interval. Call as long as somebody waits for a file that the last round had to skip. */
     void retrySoon() {
         requested = true; // a regular round that is due sooner keeps its time
-        request(Duration.ofSeconds(INTERVAL_SECONDS_MIN));
+        request(INTERVAL_SECONDS_MIN * Nanos.SECOND);
     }
 
     void logged(long bytes) {
@@ -60,14 +58,14 @@ final class ReclaimSchedule {
 
     /** Beyond this much, rounds must keep up with the writes. Since the garbage uses up the spare space, it gets about half of that. */
     private long garbageBytesMax(StateStore store) {
-        return Math.max(GARBAGE_BYTES_MIN, Math.min(store.reclaimCost(), spareDiskBytes.getAsLong()));
+        return Math.max(segmentBytes, Math.min(store.reclaimCost(), spareDiskBytes.getAsLong()));
     }
 
     /** Runs one step if it is due, and returns the time after which to call again. */
     long advance(StateStore store) throws IOException {
         if (loggedBytes > garbageBytesMax(store)) {
             urgent = true;
-            roundAtNanos = roundAtNanos - earlyRoundAtNanos < 0 ? roundAtNanos : earlyRoundAtNanos;
+            roundAtNanos = Nanos.earlier(roundAtNanos, earlyRoundAtNanos);
         }
         if (!running) {
             startIfDue(store);
@@ -106,8 +104,9 @@ final class ReclaimSchedule {
 
     private void postpone(StateStore store) {
         long seconds = Math.min(
-                INTERVAL_SECONDS_MAX, Math.max(INTERVAL_SECONDS_MIN, store.reclaimCost() / ROW_BYTES_PER_SECOND));
-        roundAtNanos = pace.now() + TimeUnit.SECONDS.toNanos(seconds);
-        earlyRoundAtNanos = pace.now() + TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS_MIN);
+                INTERVAL_SECONDS_MAX,
+                Math.max(INTERVAL_SECONDS_MIN, SECONDS_PER_SEGMENT * store.reclaimCost() / segmentBytes));
+        roundAtNanos = pace.now() + seconds * Nanos.SECOND;
+        earlyRoundAtNanos = pace.now() + INTERVAL_SECONDS_MIN * Nanos.SECOND;
     }
 }
