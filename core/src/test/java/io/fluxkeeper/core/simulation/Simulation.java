@@ -276,6 +276,7 @@ final class Simulation {
         } else {
             heal();
             verify();
+            new SteadyOverwrites(this, seed).run();
         }
     }
 

@@ -498,6 +498,7 @@ public final class Mutants {
                     MembershipMutants.ALL,
                     AccessMutants.ALL,
                     BlobMutants.ALL,
+                    WorkerMutants.ALL,
                     RepairMutants.ALL,
                     RecipeMutants.ALL,
                     GrayMutants.ALL)
