@@ -2,6 +2,7 @@ package io.fluxkeeper.server.fault;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class ArchivedClasses {
     private ArchivedClasses() {}
 
     /** Returns the JVM options that use the archive. Rebuilds the archive first if the jar is newer. */
-    static synchronized List<String> options() throws IOException {
+    static synchronized List<String> options() {
         Path turn = ARCHIVE.resolveSibling("peer-classes.lock"); // other test JVMs run concurrently
         try (FileChannel file = FileChannel.open(turn, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock held = file.lock()) {
@@ -31,6 +32,8 @@ final class ArchivedClasses {
                     || Files.getLastModifiedTime(ARCHIVE).compareTo(Files.getLastModifiedTime(ServerProcess.JAR)) < 0) {
                 write();
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return quietly("-XX:SharedArchiveFile=" + ARCHIVE);
     }

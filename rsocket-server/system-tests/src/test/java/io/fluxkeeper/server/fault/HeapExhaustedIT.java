@@ -182,8 +182,9 @@ class HeapExhaustedIT {
                         "fluxkeeper: the peer has stopped: the heap is exhausted; increase -Xmx, or store less data\n");
     }
 
+    /** Unlike {@link ServerProcess}, leaves the choice of the collector to the JVM. */
     private ChildProcess start(int heapMib, String address, Path output, String... more) {
-        return Launcher.java("-Xmx" + heapMib + "m")
+        return Launcher.java("-Xmx" + heapMib + "m", "-XX:TieredStopAtLevel=1", ArchivedClasses.options())
                 .jar(ServerProcess.JAR, "--client", address, "--data", directory.resolve("data"), List.of(more))
                 .outputTo(output)
                 .start();

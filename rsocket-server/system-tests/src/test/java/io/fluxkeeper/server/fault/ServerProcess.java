@@ -151,7 +151,7 @@ final class ServerProcess {
     }
 
     /** Timed runs compare different programs, so they use no class archive. */
-    private List<String> classOptions() throws IOException {
+    private List<String> classOptions() {
         if (classes != null) {
             return classes;
         }

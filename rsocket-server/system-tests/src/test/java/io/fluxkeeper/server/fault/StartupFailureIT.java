@@ -12,28 +12,51 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the one-line message and the exit code of the packaged jar when it cannot start. */
 @Timeout(120)
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StartupFailureIT {
     private static final String ANYWHERE = "127.0.0.1:0";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+
+    @AutoClose
+    private static ChildProcess waitingByHand;
+
+    @AutoClose
+    private static ChildProcess waitingUnderSystemd;
 
     @TempDir
     Path directory;
 
     /** @param error all of standard error */
     private record Ended(int code, String error) {}
+
+    /** These peers wait a minute for their host name, so they start before the other tests and are checked last. */
+    @BeforeAll
+    static void startPeersAtAnUnknownHost(@TempDir Path shared) throws IOException {
+        Path hosts = Files.writeString(shared.resolve("hosts"), "127.0.0.1 localhost\n");
+        Launcher server = jvm().arguments("-Djdk.net.hosts.file=" + hosts)
+                .jar(ServerProcess.JAR, "--data", shared.resolve("data"), "--client", "nobody.invalid:7400");
+        waitingByHand = server.start();
+        waitingUnderSystemd = server.environment(
+                        "NOTIFY_SOCKET", shared.resolve("notify").toString())
+                .start();
+    }
 
     @Test
     void invalidConfigurationExitsWithCodeTwo() throws Exception {
@@ -75,21 +98,13 @@ class StartupFailureIT {
 
     /** The unit restarts a peer after exit code 75, but not after 1. */
     @Test
-    void aHostThatStaysUnknownEndsTheWait() throws Exception {
-        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
-        Supplier<Launcher> server = () -> Launcher.java("-Xmx128m", "-Djdk.net.hosts.file=" + hosts)
-                .jar(ServerProcess.JAR, "--data", data(), "--client", "nobody.invalid:7400");
-        try (ChildProcess byHand = server.get().start();
-                ChildProcess bySystemd = server.get()
-                        .environment(
-                                "NOTIFY_SOCKET", directory.resolve("notify").toString())
-                        .start()) {
-            assertThat(bySystemd.awaitExit()).isEqualTo(75);
-            assertThat(byHand.awaitExit()).isOne();
-            assertThat(byHand.output())
-                    .endsWith(
-                            "fluxkeeper: cannot listen for clients at nobody.invalid:7400: the host name cannot be resolved\n");
-        }
+    @Order(Integer.MAX_VALUE)
+    void aHostThatStaysUnknownEndsTheWait() {
+        assertThat(waitingUnderSystemd.awaitExit()).isEqualTo(75);
+        assertThat(waitingByHand.awaitExit()).isOne();
+        assertThat(waitingByHand.output())
+                .endsWith(
+                        "fluxkeeper: cannot listen for clients at nobody.invalid:7400: the host name cannot be resolved\n");
     }
 
     @Test
@@ -207,6 +222,10 @@ class StartupFailureIT {
     }
 
     private static Launcher server(String... flags) {
-        return Launcher.java("-Xmx128m").jar(ServerProcess.JAR, List.of(flags));
+        return jvm().jar(ServerProcess.JAR, List.of(flags));
+    }
+
+    private static Launcher jvm() {
+        return Launcher.java("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", ArchivedClasses.options());
     }
 }
