@@ -86,7 +86,11 @@ class MembersIT {
                 writers,
                 "two are added",
                 () -> change(machines, Map.of(first, place(machines, first), second, place(machines, second))));
-        step(writers, "nothing happens", MembersIT::waitUntilClientsKnow);
+        if (rounds == 1) {
+            writers.pauseDuring(MembersIT::waitUntilClientsKnow);
+        } else { // a long run reports this step as the baseline of its pauses
+            step(writers, "nothing happens", MembersIT::waitUntilClientsKnow);
+        }
         step(writers, "the leader is removed", () -> remove(machines, leader(machines)));
         step(writers, "a machine is replaced", () -> replace(machines, anyMember()));
         step(writers, "a peer moves", () -> move(machines, anyMember()));

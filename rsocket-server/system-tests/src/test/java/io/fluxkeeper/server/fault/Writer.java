@@ -46,7 +46,9 @@ final class Writer {
         client.raw().create(path + "/alive", null, CreateMode.EPHEMERAL).block(Duration.ofSeconds(60));
     }
 
+    /** Starts writing, or resumes once a stopped writer is idle. */
     void start() {
+        stopped = false;
         lastAnswerNanos = System.nanoTime();
         synchronized (this) { // the test's thread here, the client's event loop later
             for (int i = 0; i < IN_FLIGHT; i++) {

@@ -65,6 +65,20 @@ final class Writers {
                 });
     }
 
+    /** Suspends the load, which would otherwise occupy every processor during a long wait. */
+    void pauseDuring(Runnable wait) {
+        stop();
+        wait.run();
+        writers.forEach(Writer::start);
+    }
+
+    private void stop() {
+        writers.forEach(Writer::stop);
+        Awaitility.await("every write is answered")
+                .atMost(PATIENCE)
+                .until(() -> writers.stream().allMatch(Writer::isIdle));
+    }
+
     /**
      * Stops the load. Checks that no client failed or lost its session, and that every peer applied each acknowledged
      * write exactly once.
@@ -75,10 +89,7 @@ final class Writers {
 
     /** @param peers the peers that must have all writes */
     void stopAndCheck(List<ServerProcess> peers) {
-        writers.forEach(Writer::stop);
-        Awaitility.await("every write is answered")
-                .atMost(PATIENCE)
-                .until(() -> writers.stream().allMatch(Writer::isIdle));
+        stop();
         for (Writer writer : writers) {
             assertThat(writer.errors).isEmpty();
             assertThat(writer.states).doesNotHaveAnyElementsOfTypes(SessionState.Expired.class);
