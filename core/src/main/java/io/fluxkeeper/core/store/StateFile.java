@@ -5,16 +5,15 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipOutputStream;
+import org.h2.mvstore.Chunk;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.FileStore;
 import org.h2.mvstore.MVStoreException;
@@ -63,13 +62,10 @@ final class StateFile extends RandomAccessStore {
      */
     private static final String CLEAN_MARK = "clean";
 
-    /** MVStore's block size. The file starts with two copies of the header, one block each. */
-    private static final int BLOCK_BYTES = 4096;
+    /** MVStore's unit for the position and the length of a chunk. */
+    static final int BLOCK_BYTES = 4096;
 
-    private static final int HEADER_BLOCKS = 2;
-
-    private static final Pattern BLOCK = Pattern.compile("\\bblock:([0-9a-f]{1,15})\\b");
-    private static final Pattern CHUNK = Pattern.compile("\\bchunk:([0-9a-f]{1,7})\\b");
+    private static final Comparator<SFChunk> NEWEST_FIRST = Comparator.comparingLong(chunk -> -chunk.version);
 
     private final FileSystemPort.OpenFile file;
     private int bufferBytes = 1 << 20;
@@ -78,6 +74,9 @@ final class StateFile extends RandomAccessStore {
 
     /** The chunks that MVStore is asked to rewrite. */
     private Collection<SFChunk> chosen = List.of();
+
+    /** Written before anything else, unless both copies of the header named the chunk at which the file was opened. */
+    private @Nullable ByteBuffer correctedHeader;
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -119,12 +118,16 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Forces the next commit to rewrite the header, which points to the newest chunk. By default, MVStore rewrites the
-     * header only occasionally, and finds newer chunks at startup by following links from chunk to chunk. If one of
-     * those chunks was overwritten before a crash, MVStore would not reach the newest one.
+     * Forces the next commit to rewrite the header, which completes a checkpoint. By default, MVStore rewrites the header only
+     * occasionally, and searches for newer chunks at startup.
      */
     void forceHeaderWrite() {
         storeHeader.put(CLEAN_MARK, 1);
+    }
+
+    /** The version that the header named when MVStore last read or wrote it. */
+    long headerVersion() {
+        return new StateFileHeader(storeHeader).version();
     }
 
     /**
@@ -133,6 +136,7 @@ final class StateFile extends RandomAccessStore {
      */
     @Override
     protected void writeFully(@Nullable SFChunk chunk, long position, ByteBuffer source) {
+        correctHeader();
         int length = source.remaining();
         pages.clear();
         try {
@@ -147,35 +151,88 @@ final class StateFile extends RandomAccessStore {
         setSize(Math.max(size(), position + length));
     }
 
+    /** The next chunk may get the id and the position that the old header names. That header would vouch for it even if it was torn. */
+    private void correctHeader() {
+        ByteBuffer header = correctedHeader;
+        if (header != null) {
+            correctedHeader = null;
+            writeFully(null, 0, header);
+            sync();
+        }
+    }
+
     /**
-     * Scans the whole file if the header points to a corrupt chunk. MVStore would otherwise assume that the last chunk
-     * in the file is the newest, which need not be true.
+     * Opens the newest chunk that is known to have been written completely, or an older one if that is damaged. MVStore's own
+     * method would take any chunk whose first and last block are present, although a power failure can lose the blocks between them. It could also
+     * confuse such a chunk with a later one that has the same id.
      */
     @Override
     protected void readStoreHeader(boolean recoveryMode) {
-        super.readStoreHeader(recoveryMode || !isNewestChunkValid());
-    }
-
-    /** Whether both header copies point to a valid chunk. Also true for a new file, which has no chunks yet. */
-    private boolean isNewestChunkValid() {
-        String header = new String(
-                readFully((SFChunk) null, 0, HEADER_BLOCKS * BLOCK_BYTES).array(), StandardCharsets.ISO_8859_1);
-        return isNewestChunkValid(header.substring(0, BLOCK_BYTES))
-                && isNewestChunkValid(header.substring(BLOCK_BYTES));
-    }
-
-    private boolean isNewestChunkValid(String header) {
-        Matcher block = BLOCK.matcher(header);
-        Matcher chunk = CHUNK.matcher(header);
-        if (!block.find() || !chunk.find()) {
-            return !hasChunks();
+        sync(); // a killed process may have left the header only in the page cache
+        ByteBuffer headerBlocks = readFully((SFChunk) null, 0, StateFileHeader.BYTES);
+        StateFileHeader header = StateFileHeader.read(headerBlocks);
+        if (header == null) {
+            throw new MVStoreException(DataUtils.ERROR_FILE_CORRUPT, "Store header is corrupt");
         }
-        return readChunkHeaderAndFooter(Long.parseLong(block.group(1), 16), Integer.parseInt(chunk.group(1), 16))
-                != null;
+        storeHeader.putAll(header.fields());
+        processCommonHeaderAttributes();
+
+        SFChunk named = readChunkHeaderAndFooter(header.block(), header.chunkId());
+        if (named == null || hasSuccessor(named) || !openAt(named)) {
+            openAtFirstUsable(completeChunks(header, named));
+        }
+        if (hasPersistentData()) {
+            ByteBuffer correct = header.naming(lastChunk).encode();
+            correctedHeader = correct.equals(headerBlocks) ? null : correct;
+        }
+        for (SFChunk chunk : chunks()) {
+            if (chunk.len > 0) { // otherwise it is dead, and was overwritten before the crash
+                markUsed(chunk.block * BLOCK_BYTES, chunk.len * BLOCK_BYTES);
+            }
+            if (chunk.maxLenLive == 0) {
+                registerDeadChunk(chunk);
+            }
+        }
     }
 
-    private boolean hasChunks() {
-        return size() > HEADER_BLOCKS * BLOCK_BYTES;
+    /** Looks in the two places where MVStore puts a chunk without rewriting the header. */
+    private boolean hasSuccessor(SFChunk chunk) {
+        SFChunk last = discoverChunk(size() / BLOCK_BYTES);
+        return last != null && last.version > chunk.version
+                || readChunkHeaderAndFooter(chunk.next, (chunk.id + 1) & Chunk.MAX_ID) != null;
+    }
+
+    /**
+     * Scans the whole file, and returns the complete chunks, newest first. Both the header and the next chunk are written only after a
+     * chunk's fsync, so either proves that it is complete. Only older releases leave more than one chunk after the header's.
+     */
+    private List<SFChunk> completeChunks(StateFileHeader header, @Nullable SFChunk named) {
+        List<SFChunk> found = new ArrayList<>();
+        if (named != null) {
+            found.add(named); // the sort keeps it ahead of a torn chunk with the same version
+        }
+        for (SFChunk chunk = discoverChunk(size() / BLOCK_BYTES); chunk != null; chunk = discoverChunk(chunk.block)) {
+            found.add(chunk);
+        }
+        found.sort(NEWEST_FIRST);
+        // In a file of release 0.1.0, the header may name no chunk at all, and the newest may hold the only checkpoint.
+        if (header.version() > 0 && !found.isEmpty()) {
+            long newestComplete = Math.max(header.version(), found.get(0).version - 1);
+            found.removeIf(chunk -> chunk.version > newestComplete);
+        }
+        return found;
+    }
+
+    private void openAtFirstUsable(List<SFChunk> candidates) {
+        if (!candidates.isEmpty() && candidates.stream().noneMatch(this::openAt)) {
+            throw new MVStoreException(
+                    DataUtils.ERROR_FILE_CORRUPT, "File is corrupted - unable to recover a valid set of chunks");
+        }
+    }
+
+    /** Makes this the newest chunk. Returns whether all chunks that it needs are in their places. */
+    private boolean openAt(SFChunk chunk) {
+        return findLastChunkWithCompleteValidChunkSet(NEWEST_FIRST, Map.of(chunk.block, chunk), false);
     }
 
     /**
@@ -198,7 +255,7 @@ final class StateFile extends RandomAccessStore {
     /** The size of the largest free region between the chunks. */
     long largestGap() {
         long largest = 0;
-        long end = HEADER_BLOCKS;
+        long end = StateFileHeader.BLOCKS;
         for (SFChunk chunk : chunks().stream()
                 .sorted(Comparator.comparingLong(each -> each.block))
                 .toList()) {
