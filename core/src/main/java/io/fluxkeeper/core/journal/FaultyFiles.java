@@ -11,17 +11,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory file system for fault injection. A write is visible immediately and durable after {@code force}. A crash
- * keeps an arbitrary subset of the unsynced writes, and may tear them. Creations, renames and deletions become durable
- * in order, and at the latest with {@code syncDirectory}.
+ * An in-memory file system for fault injection. A write is visible immediately and durable after {@code force}. A crash keeps an
+ * arbitrary subset of the blocks of each unsynced write, and may tear a block. A lost block has its earlier content, or zeros if the write
+ * extended the file. Creations, renames and deletions become durable in order, and at the latest with {@code syncDirectory}.
  */
 public final class FaultyFiles implements FileSystemPort {
+    /** The units in which a write can be lost: a disk's sector, and a page of the operating system's cache. */
+    private static final int[] BLOCK_BYTES = {512, 4096};
+
     private TreeMap<String, Content> visible = new TreeMap<>();
     private TreeMap<String, Content> durable = new TreeMap<>();
     private final List<TreeMap<String, Content>> unsyncedDirectories = new ArrayList<>();
@@ -217,7 +221,36 @@ public final class FaultyFiles implements FileSystemPort {
      *
      * @param bytes the bytes written; null for a truncation to {@code position}
      */
-    private record Change(int position, byte @Nullable [] bytes) {}
+    private record Change(int position, byte @Nullable [] bytes) {
+        /**
+         * Returns what survives of a write whose first loss is in the block of this offset. The offset determines the rest, so that the
+         * length of a write does not shift the caller's later random numbers.
+         */
+        List<Change> tornAt(int offset) {
+            byte[] written = Objects.requireNonNull(bytes);
+            RandomGenerator random = new SplittableRandom((long) position << 32 | offset);
+            int blockBytes = BLOCK_BYTES[random.nextInt(BLOCK_BYTES.length)];
+            int blockStart = offset - (position + offset) % blockBytes;
+            boolean losesWholeBlock = written.length > blockBytes && random.nextBoolean();
+            int percentKept = 50 * random.nextInt(3);
+
+            List<Change> kept = new ArrayList<>();
+            kept.add(part(0, losesWholeBlock ? Math.max(0, blockStart) : offset));
+            for (int from = blockStart + blockBytes; from < written.length; from += blockBytes) {
+                if (random.nextInt(100) < percentKept) {
+                    kept.add(part(from, Math.min(written.length, from + blockBytes)));
+                }
+            }
+            if (random.nextBoolean()) {
+                kept.add(part(written.length, written.length)); // the file's new length survives without the data
+            }
+            return kept;
+        }
+
+        private Change part(int from, int to) {
+            return new Change(position + from, Arrays.copyOfRange(Objects.requireNonNull(bytes), from, to));
+        }
+    }
 
     private static final class Content {
         private byte[] seen = new byte[0];
@@ -269,8 +302,7 @@ public final class FaultyFiles implements FileSystemPort {
                 if (crashMode == 0 || crashMode == 1 && random.nextBoolean()) {
                     kept.add(change);
                 } else if (crashMode == 2 && change.bytes() != null && random.nextBoolean()) {
-                    int torn = random.nextInt(change.bytes().length + 1);
-                    kept.add(new Change(change.position(), Arrays.copyOf(change.bytes(), torn)));
+                    kept.addAll(change.tornAt(random.nextInt(change.bytes().length + 1)));
                 }
             }
             unsynced.clear();

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
  * mistaken for damage. To replay a seed, pass it to {@code run}.
  */
 class JournalCrashTest {
-    private static final int SEEDS = 300;
+    private static final int SEEDS = Integer.getInteger("journal.seeds", 300);
+
+    /** A crash can keep the first and the last block of such an entry without those between them. */
+    private static final int SEVERAL_BLOCKS_BYTES = 2_500;
 
     @Test
     void crashKeepsAcknowledgedBatchesAndLeavesNoPartialBatch() throws IOException {
@@ -122,7 +125,8 @@ class JournalCrashTest {
                     records.add(new DurableRecord.Epochs(++accepted, 0));
                 }
                 for (int entry = random.nextInt(4); entry > 0; entry--) {
-                    records.add(new DurableRecord.Append(journal.next("x".repeat(random.nextInt(200)))));
+                    int bytes = random.nextInt(random.nextInt(8) == 0 ? SEVERAL_BLOCKS_BYTES : 200);
+                    records.add(new DurableRecord.Append(journal.next("x".repeat(bytes))));
                 }
                 possible.add(state(journal));
                 group[i] = journal.batch(records);

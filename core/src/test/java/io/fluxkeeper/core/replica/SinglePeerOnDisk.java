@@ -200,11 +200,16 @@ public final class SinglePeerOnDisk {
         return ((ServerReply.Data) ask(getData(path))).data();
     }
 
+    /** Stages everything for the next checkpoint. */
+    void flush() throws IOException {
+        put("/committed", new byte[0]);
+        take(new ReplicaInput.Consensus(new Input.Tick()));
+    }
+
     /** Writes two checkpoints that contain everything, and trims the journal. */
     void commit() throws IOException {
         for (int i = 0; i < 2; i++) {
-            put("/committed", new byte[0]);
-            take(new ReplicaInput.Consensus(new Input.Tick()));
+            flush();
             recovered.store().commit();
             take(new ReplicaInput.Consensus(
                     new Input.Checkpointed(recovered.store().meta().applied())));

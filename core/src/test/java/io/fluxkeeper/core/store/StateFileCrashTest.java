@@ -5,6 +5,7 @@ import static io.fluxkeeper.core.store.StateStoreContract.put;
 import static io.fluxkeeper.core.store.StateStoreContract.remove;
 import static io.fluxkeeper.core.store.StateStoreContract.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.journal.FaultyFiles;
@@ -20,19 +21,20 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * After a power loss during a commit, the store recovers either that version or the previous one, intact. Data that
- * MVStore had not synced is randomly kept, dropped or torn. {@code -Dstate.seeds=N} runs more seeds, and
+ * After a power loss during a commit, the store recovers either that version or the previous one, intact. Any blocks
+ * that MVStore had not synced may be lost. {@code -Dstate.seeds=N} runs more seeds, and
  * {@code -Dstate.seed=N} runs one.
  */
 class StateFileCrashTest {
-    private static final int ROWS = 400;
+    private static final int ROWS = 800;
 
     @Test
     void crashLeavesTheLastCommittedOrTheInProgressVersion() throws IOException {
         long first = Long.getLong("state.seed", 31);
-        long seeds = Long.getLong("state.seeds", System.getProperty("state.seed") == null ? 8 : 1);
+        long seeds = Long.getLong("state.seeds", System.getProperty("state.seed") == null ? 6 : 1);
         for (long seed = first; seed < first + seeds; seed++) {
-            new Run(seed).go();
+            Run run = new Run(seed);
+            assertThatCode(run::go).as("-Dstate.seed=%d", seed).doesNotThrowAnyException();
         }
     }
 
@@ -61,27 +63,37 @@ class StateFileCrashTest {
         }
 
         void go() throws IOException {
-            for (int crash = 0; crash < 12; crash++) {
+            for (int crash = 0; crash < 40; crash++) {
                 TreeMap<String, String> next = new TreeMap<>(durable);
                 StateStore store = stores.open(name);
-                int commits = random.nextInt(40);
+                int commits = random.nextInt(1 << random.nextInt(6));
                 for (int commit = 0; commit < commits; commit++) {
-                    change(store, next);
+                    changeOrLeaveToCompaction(store, next);
                     store.commit();
                     durable = new TreeMap<>(next);
                     durableZxid = zxid;
                 }
-                change(store, next);
-                files.failForce(1 + random.nextInt(3));
+                changeOrLeaveToCompaction(store, next);
+                files.failForce(random.nextBoolean() ? 1 : 2 + random.nextInt(3));
                 try {
                     store.commit();
                     durable = new TreeMap<>(next);
                     durableZxid = zxid;
                 } catch (IOException died) {
-                    // expected
+                    assertThat(died).as("seed %d", seed).hasMessageContaining("Input/output error");
                 }
-                files.crash(random);
+                if (random.nextInt(8) == 0) {
+                    files.killProcess();
+                } else {
+                    files.crash(random);
+                }
                 durable = afterCrash(next);
+            }
+        }
+
+        private void changeOrLeaveToCompaction(StateStore store, Map<String, String> state) throws IOException {
+            if (!store.needsCompaction() || random.nextBoolean()) {
+                change(store, state);
             }
         }
 
@@ -123,6 +135,7 @@ class StateFileCrashTest {
                         .as("the rows are those of that zxid, seed %d", seed)
                         .isTrue();
                 durableZxid = found;
+                zxid = found;
                 return state;
             }
         }
