@@ -43,6 +43,11 @@ public final class FileJournal implements Journal {
     /** The highest slot that Multi-Paxos has accepted; it may be beyond the last entry. */
     private Zxid highestAccepted = Zxid.ZERO;
 
+    /** The position after which a reader of the remaining segments finds every entry, and the segment that establishes it. */
+    private Zxid base;
+
+    private Segment baseSegment;
+
     private boolean hardStateChanged;
     private boolean failed;
     /** The content of {@code peer.ensemble}. */
@@ -69,6 +74,8 @@ public final class FileJournal implements Journal {
         SegmentStart start = new SegmentStart(contents.lastNumber(), found.reset(), state);
         this.writer = newSegment();
         this.output = new BatchOutput(settings.pieceBytes(), writer, blobs.addSegment(nextSegmentName()));
+        this.base = found.base();
+        this.baseSegment = segments.get(segments.size() - 1);
         add(start, List.of());
         forceBatches();
         this.syncMarker = SyncMarker.open(files, found.self(), found.newestSlot());
@@ -179,6 +186,10 @@ public final class FileJournal implements Journal {
         }
         segments.subList(0, keepFrom).clear();
         if (keepFrom > 0) {
+            if (!segments.contains(baseSegment)) {
+                baseSegment = segments.get(0);
+                base = baseSegment.start().last();
+            }
             files.syncDirectory();
         }
         failed = false;
@@ -270,6 +281,9 @@ public final class FileJournal implements Journal {
             segment.note(record);
             if (record instanceof DurableRecord.Accepted vote) {
                 highestAccepted = Zxid.max(highestAccepted, vote.slot());
+            } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
+                base = installed.zxid();
+                baseSegment = segment;
             }
             hardStateChanged |= record instanceof DurableRecord.Epochs
                     || record instanceof DurableRecord.Promised
@@ -305,6 +319,19 @@ public final class FileJournal implements Journal {
                     "the last decided Multi-Paxos slot must not move backwards from %s to %s",
                     state.last(),
                     decided);
+        } else if (record instanceof DurableRecord.TruncateAfter truncate) {
+            // JournalReader would skip the segments up to this one, as leftovers of an interrupted trim.
+            Invariant.check(
+                    !base.isAfter(truncate.last()),
+                    "cannot truncate the journal to %s: it begins after %s",
+                    truncate.last(),
+                    base);
+        } else if (record instanceof DurableRecord.Epochs epochs) {
+            Invariant.check(
+                    epochs.accepted() >= state.accepted(),
+                    "the accepted epoch must not move backwards from %s to %s",
+                    state.accepted(),
+                    epochs.accepted());
         }
     }
 

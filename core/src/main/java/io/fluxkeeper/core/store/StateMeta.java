@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.store;
 
+import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -23,5 +24,15 @@ public record StateMeta(Zxid applied, long chain, long digest) {
             case UNDO -> StateTable.UNDO_BLOCK_PREFIX + zxid;
             default -> null;
         };
+    }
+
+    /** The journal may have been trimmed up to the previous checkpoint, so an older state could not be brought up to date. */
+    void checkFollows(StateMeta previous, String fileName) {
+        Invariant.check(
+                !previous.applied.isAfter(applied),
+                "the checkpoint in %s must not move backwards from %s to %s",
+                fileName,
+                previous,
+                this);
     }
 }

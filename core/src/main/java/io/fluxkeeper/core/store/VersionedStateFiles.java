@@ -327,6 +327,7 @@ public final class VersionedStateFiles implements StateDirectory {
             if (next == null) {
                 return;
             }
+            next.checkFollows(meta(), fileName);
             Map<StateTable, TreeMap<String, byte[]>> rows = new EnumMap<>(StateTable.class);
             for (StateTable table : StateTable.STORED) {
                 rows.put(table, new TreeMap<>(file.last().table(table)));

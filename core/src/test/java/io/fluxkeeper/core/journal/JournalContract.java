@@ -293,6 +293,27 @@ interface JournalContract {
     }
 
     @Test
+    default void aLowerPromiseIsRejected() throws IOException {
+        try (TestJournal journal = TestJournal.founded(files())) {
+            journal.append(List.of(new DurableRecord.Epochs(3, 0)));
+            assertThatThrownBy(() -> journal.append(List.of(new DurableRecord.Epochs(2, 0))))
+                    .isInstanceOf(Invariant.Broken.class);
+        }
+        assertThat(TestJournal.read(files()).acceptedEpoch()).isEqualTo(3);
+    }
+
+    @Test
+    default void truncationIntoTheTrimmedPartIsRejected() throws IOException {
+        try (TestJournal journal = TestJournal.founded(files())) {
+            journal.appendEntries(200);
+            journal.journal.trim(journal.last());
+            assertThatThrownBy(() -> journal.append(List.of(new DurableRecord.TruncateAfter(Zxid.of(1, 1)))))
+                    .isInstanceOf(Invariant.Broken.class);
+        }
+        assertThat(TestJournal.read(files()).last()).isEqualTo(Zxid.of(1, 200));
+    }
+
+    @Test
     default void outOfOrderBatchIsRejected() throws IOException {
         try (TestJournal journal = TestJournal.founded(files())) {
             JournalBatch late = new JournalBatch(journal.journal.lastNumber() + 2, Zxid.ZERO, List.of());

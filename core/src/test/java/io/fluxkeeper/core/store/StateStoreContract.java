@@ -233,6 +233,15 @@ interface StateStoreContract {
     }
 
     @Test
+    default void aCheckpointNeverGoesBack() throws IOException {
+        try (StateStore store = newStore()) {
+            fill(store, 2, 1);
+            assertThatThrownBy(() -> fill(store, 1, 1)).hasMessageContaining("must not move backwards");
+            assertThat(store.meta()).isEqualTo(meta(200));
+        }
+    }
+
+    @Test
     default void anAbortedTransferLeavesNothing() throws IOException {
         StateStores.StateReceiver receiver = stores().receive();
         receiver.accept(StateChunk.of(StateTable.ZNODES, List.of("/a"), List.of(bytes("A"))));
