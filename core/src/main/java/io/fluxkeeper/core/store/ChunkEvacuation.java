@@ -33,14 +33,14 @@ final class ChunkEvacuation {
 
     private final StateFile file;
     private final Map<Integer, SFChunk> chunks = new HashMap<>();
-    private final Deque<MVMap<String, byte[]>> remainingTables;
+    private final Deque<BalancedMap> remainingTables;
 
     /** Where the search of the first remaining table continues; null at its start. */
     private @Nullable String nextKey;
 
     private long budget;
 
-    ChunkEvacuation(StateFile file, Collection<SFChunk> chosen, Collection<MVMap<String, byte[]>> tables) {
+    ChunkEvacuation(StateFile file, Collection<SFChunk> chosen, Collection<BalancedMap> tables) {
         this.file = file;
         chosen.forEach(chunk -> chunks.put(chunk.id, chunk));
         this.remainingTables = new ArrayDeque<>(tables);
@@ -78,7 +78,7 @@ final class ChunkEvacuation {
      */
     private @Nullable String move(Page<String, byte[]> page, int depth, @Nullable String fromKey, boolean forAncestor)
             throws DamagedStateException {
-        if (depth > MvSalvage.DEPTH_MAX) {
+        if (depth > BalancedMap.DEPTH_MAX) { // the commit has rebalanced the tables
             throw new DamagedStateException("the pages of a table form a cycle");
         }
         budget -= DataUtils.getPageMaxLength(page.getPos());
@@ -89,7 +89,7 @@ final class ChunkEvacuation {
             }
             return null;
         }
-        int first = fromKey == null ? 0 : childWith(fromKey, page);
+        int first = PagePath.childWith(fromKey, page);
         int carrier = moves ? carrierOf(page, first) : -1;
         for (int child = first; child <= page.getKeyCount(); child++) {
             if (child > first && budget <= 0) {
@@ -117,14 +117,6 @@ final class ChunkEvacuation {
             }
         }
         return first;
-    }
-
-    private static int childWith(String key, Page<String, byte[]> page) {
-        int child = 0;
-        while (child < page.getKeyCount() && page.getKey(child).compareTo(key) <= 0) {
-            child++;
-        }
-        return child;
     }
 
     private boolean isChosen(long position) {

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,7 @@ final class MvRowScan implements RowScan {
     /** Rows up to this length share one array per length. */
     private static final int REUSED_BYTES_MAX = 640;
 
-    private final Map<StateTable, MVMap<String, byte[]>> tables;
+    private final Map<StateTable, BalancedMap> tables;
     private final Visitor visitor;
     private final Runnable onDamage;
     private final byte[][] reused = new byte[REUSED_BYTES_MAX + 1][];
@@ -36,7 +35,7 @@ final class MvRowScan implements RowScan {
     /** Both bounds are inclusive. */
     private record Range(String from, String to) {}
 
-    MvRowScan(Map<StateTable, MVMap<String, byte[]>> tables, StateMeta checkpoint, Visitor visitor, Runnable onDamage) {
+    MvRowScan(Map<StateTable, BalancedMap> tables, StateMeta checkpoint, Visitor visitor, Runnable onDamage) {
         this.tables = tables;
         this.visitor = visitor;
         this.onDamage = onDamage;

@@ -1,19 +1,26 @@
 package io.fluxkeeper.core.store;
 
 import java.io.UncheckedIOException;
-import java.util.function.Supplier;
-import org.h2.mvstore.Cursor;
+import java.util.NoSuchElementException;
 import org.h2.mvstore.MVMap;
+import org.h2.mvstore.Page;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over one MVStore map. On a corrupt page, MVStore may throw any exception or loop forever. This class reports
- * both as a {@link DamagedStateException} wrapped in an {@code UncheckedIOException}.
+ * A cursor over one MVStore map. On a corrupt page, MVStore may throw any exception. This class reports
+ * it as a {@link DamagedStateException} wrapped in an {@code UncheckedIOException}.
  */
 final class MvRows implements ChunkIterator.Rows {
     private final StateTable table;
-    private final Cursor<String, byte[]> cursor;
+    private final LeafWalk leaves;
+    private final @Nullable String toKey;
+    private Page<String, byte[]> leaf;
+
+    /** The index of the next row in the leaf. */
+    private int index;
+
     private @Nullable String key;
+    private byte[] stored = new byte[0];
 
     /**
      * Creates a cursor that continues to the end of the table.
@@ -31,33 +38,50 @@ final class MvRows implements ChunkIterator.Rows {
      */
     MvRows(StateTable table, MVMap<String, byte[]> map, @Nullable String fromKey, @Nullable String toKey) {
         this.table = table;
-        this.cursor = guarded(() -> map.cursor(fromKey, toKey, false));
+        this.toKey = toKey;
+        this.leaves = new LeafWalk(map.getRootPage(), fromKey);
+        this.leaf = nextLeaf();
+        while (fromKey != null
+                && index < leaf.getKeyCount()
+                && leaf.getKey(index).compareTo(fromKey) < 0) {
+            index++;
+        }
     }
 
     @Override
     public boolean hasNext() {
-        return guarded(cursor::hasNext);
+        if (index == leaf.getKeyCount() && leaves.hasNext()) {
+            leaf = nextLeaf();
+            index = 0;
+        }
+        return index < leaf.getKeyCount()
+                && (toKey == null || leaf.getKey(index).compareTo(toKey) <= 0);
     }
 
     @Override
     public String nextKey() {
-        String next = guarded(cursor::next);
+        if (!hasNext()) {
+            throw new NoSuchElementException();
+        }
+        String next = leaf.getKey(index);
         if (key != null && next.compareTo(key) <= 0) {
             throw damaged("its keys are out of order", null);
         }
         key = next;
+        stored = leaf.getValue(index++);
         return next;
     }
 
     @Override
     public byte[] stored() {
-        return cursor.getValue();
+        return stored;
     }
 
-    private <T> T guarded(Supplier<T> read) {
+    private Page<String, byte[]> nextLeaf() {
         try {
-            return read.get();
-        } catch (RuntimeException | AssertionError unreadable) { // with -ea, corruption can trip MVStore's assertions
+            return leaves.next();
+        } catch (DamagedStateException | RuntimeException | AssertionError unreadable) {
+            // With -ea, corruption can trip MVStore's assertions.
             throw damaged(String.valueOf(unreadable.getMessage()), unreadable);
         }
     }

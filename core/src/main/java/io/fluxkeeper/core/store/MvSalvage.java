@@ -8,15 +8,8 @@ import org.h2.mvstore.MVStore;
 import org.h2.mvstore.Page;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the intact rows of a damaged MVStore file. It walks the pages directly, because a cursor cannot skip a corrupt
- * page.
- */
+/** Reads the intact rows of a damaged MVStore file. */
 final class MvSalvage implements StateSalvage {
-
-    /** The depth limit for the walk, in case a corrupt pointer forms a cycle. No valid B-tree is this deep. */
-    static final int DEPTH_MAX = 32;
-
     private final String name;
     private final PeerId peer;
     private final Closeable owned;
@@ -53,24 +46,22 @@ final class MvSalvage implements StateSalvage {
         Page<String, byte[]> root = opened == null
                 ? null
                 : unlessDamaged(() -> MvStateStore.openMap(opened, table).getRootPage());
-        walk(root, 0, range.from(), rows);
+        if (root == null) {
+            rows.unreadable();
+        } else {
+            walk(new LeafWalk(root, range.from()), rows);
+        }
         return rows.build();
     }
 
-    private static void walk(@Nullable Page<String, byte[]> page, int depth, String from, RowPage.Builder rows) {
-        if (page == null || depth > DEPTH_MAX || depth > 0 && page.isLeaf() && page.getKeyCount() == 0) {
-            rows.unreadable();
-        } else if (page.isLeaf()) {
-            for (int i = 0; i < page.getKeyCount() && !rows.isFull(); i++) {
-                rows.row(page.getKey(i), page.getValue(i));
+    private static void walk(LeafWalk leaves, RowPage.Builder rows) {
+        while (!rows.isFull() && leaves.hasNext()) {
+            Page<String, byte[]> leaf = unlessDamaged(leaves::next);
+            if (leaf == null) {
+                rows.unreadable();
             }
-        } else {
-            for (int i = 0; i <= page.getKeyCount() && !rows.isFull(); i++) {
-                int child = i;
-                // Child i holds only keys below separator key i. Skip the child if all those keys lie before the range.
-                if (child == page.getKeyCount() || page.getKey(child).compareTo(from) > 0) {
-                    walk(unlessDamaged(() -> page.getChildPage(child)), depth + 1, from, rows);
-                }
+            for (int i = 0; leaf != null && i < leaf.getKeyCount() && !rows.isFull(); i++) {
+                rows.row(leaf.getKey(i), leaf.getValue(i));
             }
         }
     }

@@ -68,7 +68,7 @@ final class MvStateStore implements StateStore {
     private final Closeable lock;
     private final String fileName;
     private final PeerId peer;
-    private final Map<StateTable, MVMap<String, byte[]>> tables = new EnumMap<>(StateTable.class);
+    private final Map<StateTable, BalancedMap> tables = new EnumMap<>(StateTable.class);
     private final MVMap<String, byte[]> metaMap;
     private final StateFileCompactor compactor;
     private final PendingChanges pending = new PendingChanges();
@@ -81,7 +81,7 @@ final class MvStateStore implements StateStore {
 
     private int pins;
     private boolean damageFound;
-    private boolean compactionMetDamage;
+    private boolean maintenanceMetDamage;
 
     private MvStateStore(FileSystemPort files, StateFile file, Closeable lock, String fileName, PeerId peer) {
         this.files = files;
@@ -180,12 +180,8 @@ final class MvStateStore implements StateStore {
         return files.location() + File.separator + name;
     }
 
-    static MVMap<String, byte[]> openMap(MVStore store, String name) {
-        return store.openMap(
-                name,
-                new MVMap.Builder<String, byte[]>()
-                        .keyType(new CheckedTypes.Keys())
-                        .valueType(new CheckedTypes.Values()));
+    static BalancedMap openMap(MVStore store, String name) {
+        return store.openMap(name, new BalancedMap.Builder());
     }
 
     @Override
@@ -250,6 +246,7 @@ final class MvStateStore implements StateStore {
 
             try {
                 scans.removeIf(MvRowScan::isOver);
+                tables.values().forEach(this::rebalance);
                 pending.drainTo(this::put);
                 readers.removeIf(SpoolingPin::isClosed);
                 readers.forEach(reader -> reader.beforeCommit(
@@ -262,26 +259,42 @@ final class MvStateStore implements StateStore {
                 throw writeError(failure);
             }
             compactor.afterCommit(next != null);
-            damageFound |= compactionMetDamage;
+            damageFound |= maintenanceMetDamage;
         }
     }
 
     /** Compaction cannot free space while a version is pinned. */
     private boolean mayCompact() {
-        return pins == 0 && !compactionMetDamage;
+        return pins == 0 && !maintenanceMetDamage;
     }
 
-    /** Damage that only compaction meets must not fail the checkpoint, because the disk may have no room for a new file yet. */
     private void compact(boolean hasChanges) throws IOException {
         try {
             compactor.beforeCommit(hasChanges);
         } catch (DamagedStateException | RuntimeException | AssertionError failure) {
-            IOException reason = writeError(failure);
-            if (!(reason instanceof DamagedStateException)) {
-                throw reason;
-            }
-            compactionMetDamage = true;
+            stopMaintenance(failure);
         }
+    }
+
+    private void rebalance(BalancedMap map) {
+        try {
+            if (!maintenanceMetDamage) {
+                map.rebalance();
+            }
+        } catch (DamagedStateException | RuntimeException | AssertionError failure) {
+            stopMaintenance(failure);
+        }
+    }
+
+    /**
+     * Damage that only compaction or rebalancing meets must not fail the checkpoint, because the disk may have no room for a new file yet.
+     * Any other failure does.
+     */
+    private void stopMaintenance(Throwable failure) {
+        if (!(writeError(failure) instanceof DamagedStateException)) {
+            throw new IllegalStateException(failure);
+        }
+        maintenanceMetDamage = true;
     }
 
     @Override
@@ -304,6 +317,7 @@ final class MvStateStore implements StateStore {
      */
     private byte @Nullable [] put(StateTable table, String key, byte @Nullable [] stored) {
         byte[] before = stored == null ? table(table).remove(key) : table(table).put(key, stored);
+        rebalance(table(table));
         for (int i = 0; i < scans.size(); i++) {
             scans.get(i).replaced(table, key, before, stored);
         }
@@ -353,17 +367,16 @@ final class MvStateStore implements StateStore {
     }
 
     private void writeMeta(StateMeta next) throws IOException {
-        Invariant.check(
-                !meta.applied().isAfter(next.applied()),
-                "the checkpoint in %s must not move backwards from %s to %s",
-                fileName,
-                meta,
-                next);
+        next.checkFollows(meta, fileName);
         metaMap.put(META_KEY, encode(next));
         file.forceHeaderWrite();
         store.commit();
         store.sync();
         checkOpen();
+        Invariant.check(
+                !store.hasUnsavedChanges() && file.headerVersion() == store.getCurrentVersion(),
+                "the header of %s must name a version that has all changes, or a restart would not find the checkpoint",
+                fileName);
 
         meta = next;
         stateBytes = file.usage().state();
@@ -473,8 +486,8 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    private MVMap<String, byte[]> table(StateTable table) {
-        MVMap<String, byte[]> map = tables.get(table);
+    private BalancedMap table(StateTable table) {
+        BalancedMap map = tables.get(table);
         if (map == null) {
             throw new IllegalStateException("the state file has no MVStore map for table " + table);
         }

@@ -9,7 +9,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.SFChunk;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class StateFileCompactor {
     private final FileSystemPort files;
     private final StateFile file;
     private final MVStore store;
-    private final Collection<MVMap<String, byte[]>> tables;
+    private final Collection<BalancedMap> tables;
 
     private @Nullable ChunkEvacuation evacuation;
 
@@ -53,7 +52,7 @@ final class StateFileCompactor {
     private int ineffectiveAttempts;
     private boolean isWorthwhile;
 
-    StateFileCompactor(FileSystemPort files, StateFile file, MVStore store, Collection<MVMap<String, byte[]>> tables) {
+    StateFileCompactor(FileSystemPort files, StateFile file, MVStore store, Collection<BalancedMap> tables) {
         this.files = files;
         this.file = file;
         this.store = store;
