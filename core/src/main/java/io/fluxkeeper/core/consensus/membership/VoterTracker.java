@@ -423,8 +423,8 @@ public final class VoterTracker {
             Invariant.check(
                     before == null || before.isForced() || after != null && !before.isNewerThan(after.committed()),
                     "the committed voters %s must not be replaced by older ones: %s",
-                    before,
-                    after);
+                    String.valueOf(before),
+                    String.valueOf(after));
             if (previous == null && persisted.members() != null) {
                 previous = persisted.members().committed();
             }
