@@ -114,7 +114,8 @@ public final class FluxkeeperAdmin {
     }
 
     /**
-     * Like {@link #status()}, but for each of this client's addresses, in order. The peers are queried in parallel over
+     * Like {@link #status()}, but for each of this client's addresses, in order. A host name with several peers
+     * yields a result for each, under its IP address. The peers are queried in parallel over
      * separate connections.
      *
      * @param timeout for the whole call; a peer that has not responded by then is reported as unreachable

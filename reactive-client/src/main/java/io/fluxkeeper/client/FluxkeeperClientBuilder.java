@@ -7,6 +7,7 @@ import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.Timer;
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.client.session.PeerListing;
 import io.fluxkeeper.client.session.StatusRequest;
 import io.fluxkeeper.core.binary.JacksonModules;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -70,7 +71,8 @@ public final class FluxkeeperClientBuilder {
 
     /**
      * Adds peer addresses of the form {@code HOST:PORT}. Each argument is one address or a comma-separated list. List
-     * all peers, so that the client can connect as long as any one of them is reachable. A path after a port sets the
+     * all peers, so that the client can connect as long as any one of them is reachable. Each IP address of a host name
+     * counts as a peer. A path after a port sets the
      * {@link #root(String)}: {@code "10.0.0.1:7400,10.0.0.2:7400/app"}.
      *
      * @throws IllegalArgumentException if an address is invalid
@@ -407,7 +409,7 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Queries the status of every address, like {@link FluxkeeperAdmin#statusOfAllPeers(Duration)}, but needs no
+     * Queries the status of every peer, like {@link FluxkeeperAdmin#statusOfAllPeers(Duration)}, but needs no
      * connected client, so it also works when no peer is reachable. Nothing is sent until the result is subscribed to.
      *
      * @param timeout for the whole call; the other timeouts do not apply
@@ -418,6 +420,27 @@ public final class FluxkeeperClientBuilder {
         ClientOptions options = options();
         Timer clock = timer;
         return Flux.defer(() -> StatusRequest.queryAll(options, timeout, ClientLoop.next(clock)));
+    }
+
+    /**
+     * Lists the peers behind the addresses, for tools that contact each with {@link #peer}. Not part of the API.
+     *
+     * @hidden
+     */
+    public Flux<Address> peers(Duration timeout) {
+        ClientOptions options = options();
+        Timer clock = timer;
+        return Flux.defer(() -> new PeerListing(options, timeout, ClientLoop.next(clock)).addresses());
+    }
+
+    /**
+     * Adds one of the {@link #peers}. Not part of the API.
+     *
+     * @hidden
+     */
+    public FluxkeeperClientBuilder peer(Address peer) {
+        addresses.add(peer);
+        return this;
     }
 
     /**

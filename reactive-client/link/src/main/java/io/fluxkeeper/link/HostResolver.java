@@ -25,6 +25,9 @@ public final class HostResolver implements AutoCloseable {
     /** Maximum number of addresses used per name, which bounds the parallel connection attempts. */
     static final int ADDRESSES_MAX = 8;
 
+    /** Maximum number of addresses used per name of several peers: one of each IP family for 255 peers. */
+    private static final int ALL_ADDRESSES_MAX = 510;
+
     private final HostsFile hosts;
     private final AddressResolverGroup<InetSocketAddress> dns;
 
@@ -63,17 +66,27 @@ public final class HostResolver implements AutoCloseable {
      * @param loop runs the DNS query
      */
     public Mono<List<InetSocketAddress>> addressesOf(InetSocketAddress host, EventLoop loop) {
+        return allAddressesOf(host, loop).map(all -> all.subList(0, Math.min(ADDRESSES_MAX, all.size())));
+    }
+
+    /** Like {@link #addressesOf}, for a name that may stand for a whole ensemble. */
+    public Mono<List<InetSocketAddress>> allAddressesOf(InetSocketAddress host, EventLoop loop) {
         if (!host.isUnresolved()) {
             return Mono.just(List.of(host));
         }
         String name = host.getHostString();
-        if (NetUtil.isValidIpV4Address(name) || NetUtil.isValidIpV6Address(name)) {
+        if (isLiteral(name)) {
             return Mono.fromCallable(() -> List.of(new InetSocketAddress(InetAddress.getByName(name), host.getPort())));
         }
         return Mono.fromCallable(() -> hosts.addressesOf(name))
                 .subscribeOn(Schedulers.boundedElastic())
                 .flatMap(known -> known.isEmpty() ? queryDns(host, loop) : Mono.just(withPort(known, host.getPort())))
                 .map(HostResolver::interleaveFamilies);
+    }
+
+    /** Whether the host is an IP address, which needs no lookup. */
+    public static boolean isLiteral(String host) {
+        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
     }
 
     /**
@@ -125,7 +138,7 @@ public final class HostResolver implements AutoCloseable {
             first.stream().skip(i).limit(1).forEach(interleaved::add);
             second.stream().skip(i).limit(1).forEach(interleaved::add);
         }
-        return interleaved.subList(0, Math.min(ADDRESSES_MAX, interleaved.size()));
+        return interleaved.subList(0, Math.min(ALL_ADDRESSES_MAX, interleaved.size()));
     }
 
     private static boolean isIpv6(InetSocketAddress address) {

@@ -5,13 +5,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses to try. The configured addresses are shuffled once per client, to spread clients over the peers, and
- * then used round-robin. Addresses discovered from the ensemble are tried only after all configured ones have failed,
+ * then used round-robin. A host name takes one place for each peer that it resolves to. Addresses discovered from the ensemble are tried only after all configured ones have failed,
  * because the application may be unable to reach the addresses that the peers advertise. Confined to the client's event
  * loop.
  */
@@ -21,12 +23,22 @@ public final class Addresses {
 
     private final Random random;
     private final List<Address> order;
+
+    /**
+     * The peers in {@link #order} that their name no longer resolves to. Such a place goes to the name's next new peer, so that
+     * a client keeps preferring a peer that restarts with another IP address.
+     */
+    private final Set<Address> vacant = new HashSet<>();
+
     private final List<Address> discovered = new ArrayList<>();
     private int next;
     private int nextDiscovered;
 
     /** Number of addresses tried in this round, which starts over when a serving peer is reached. */
     private int tried;
+
+    /** Whether this round tries the other IP family first, as every second round without a serving peer does. */
+    private boolean reversed;
 
     public Addresses(List<Address> addresses, Random random) {
         if (addresses.isEmpty()) {
@@ -39,19 +51,56 @@ public final class Addresses {
 
     /** Returns the next address, wrapping around after the last. */
     public Address next() {
-        tried = tried < size() ? tried + 1 : 1;
-        if (tried > order.size()) {
+        if (tried >= size()) {
+            tried = 0;
+            reversed = !reversed;
+        }
+        if (++tried > order.size() - vacant.size()) {
             nextDiscovered %= discovered.size();
             return discovered.get(nextDiscovered++);
         }
-        Address address = order.get(next);
-        next = (next + 1) % order.size();
-        return address;
+        Address address;
+        do {
+            address = order.get(next);
+            next = (next + 1) % order.size();
+        } while (vacant.contains(address));
+        return reversed ? address.reversed() : address;
+    }
+
+    /** Replaces the peers of a configured name with at least one peer. Those that remain keep their places. */
+    void resolved(Address name, List<Address> peers) {
+        List<Address> added = new ArrayList<>(peers);
+        added.removeAll(order);
+        Collections.shuffle(added, random);
+        vacant.removeIf(name::hasNameOf);
+        for (int place = 0; place < order.size(); place++) {
+            Address before = order.get(place);
+            if (peers.contains(before)) {
+                order.set(place, peers.get(peers.indexOf(before))); // a sole peer may have other IP addresses now
+            } else if (before.hasNameOf(name) && added.isEmpty()) {
+                vacant.add(before);
+            } else if (before.hasNameOf(name)) {
+                order.set(place, added.remove(0));
+            }
+        }
+        for (Address peer : added) {
+            int place = random.nextInt(order.size() + 1);
+            order.add(place, peer);
+            if (place < next) {
+                next++;
+            }
+        }
+    }
+
+    /** The peers at the configured addresses. */
+    public List<Address> configured() {
+        return order.stream().filter(peer -> !vacant.contains(peer)).toList();
     }
 
     /** Records a connection to a peer that serves. */
     public void reached() {
         tried = 0;
+        reversed = false;
     }
 
     /** Replaces the discovered addresses. */
@@ -64,7 +113,7 @@ public final class Addresses {
     public void addDiscovered(Collection<Address> addresses) {
         int known = discovered.size();
         for (Address address : addresses) {
-            if (!order.contains(address) && !discovered.contains(address)) {
+            if (order.stream().noneMatch(address::hasNameOf) && !discovered.contains(address)) {
                 discovered.add(address);
             }
         }
@@ -74,10 +123,10 @@ public final class Addresses {
 
     /**
      * The peer that this client prefers: the first in the order. Each client shuffles independently, so equally near
-     * peers are preferred by about the same number of clients.
+     * peers are preferred by about the same number of clients. Null while that peer's name does not resolve to it.
      */
-    public Address preferred() {
-        return order.get(0);
+    public @Nullable Address preferred() {
+        return vacant.contains(order.get(0)) ? null : order.get(0);
     }
 
     /** Moves these addresses behind the others, and continues the rotation after the connected peer. */
@@ -93,6 +142,6 @@ public final class Addresses {
     }
 
     public int size() {
-        return order.size() + discovered.size();
+        return order.size() - vacant.size() + discovered.size();
     }
 }

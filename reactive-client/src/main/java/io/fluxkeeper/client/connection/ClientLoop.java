@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -139,6 +140,16 @@ public final class ClientLoop implements Executor {
     Function<InetSocketAddress, Mono<List<InetSocketAddress>>> names() {
         HostResolver names = SharedNames.of(shared);
         return host -> names.addressesOf(host, events);
+    }
+
+    /** Looks up all IP addresses of a host name, without blocking. */
+    Mono<List<InetAddress>> ipsOf(Address name) {
+        if (simulated != null) {
+            return simulated.ipsOf(name.host());
+        }
+        return Mono.defer(() -> SharedNames.of(shared)
+                        .allAddressesOf(InetSocketAddress.createUnresolved(name.host(), name.port()), events))
+                .map(all -> all.stream().map(InetSocketAddress::getAddress).toList());
     }
 
     /** The resolver shared by all clients. It is recreated if the application replaces the shared event loops. */

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
+import reactor.core.publisher.Mono;
 
 /** Opens TCP connections on the client's event loop. */
 public final class Connector {
@@ -71,7 +72,11 @@ public final class Connector {
         }
         return new LinkTransport(
                 InetSocketAddress.createUnresolved(address.host(), address.port()),
-                loop.names(),
+                address.ips().isEmpty()
+                        ? loop.names()
+                        : host -> Mono.just(address.ips().stream()
+                                .map(ip -> new InetSocketAddress(ip, address.port()))
+                                .toList()),
                 loop.events(),
                 loop.resources(),
                 connectTimeout,

@@ -7,6 +7,8 @@ import io.fluxkeeper.link.LiveConnection;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.rsocket.transport.ClientTransport;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,11 @@ public abstract class SimulatedHost implements Timer {
     public abstract <R> Mono<R> recorded(Routes.Route<?, R> route, Supplier<ClientRequest> request, Mono<R> call);
 
     protected abstract long nextSeed();
+
+    /** Looks up a host name. By default no name is known, so {@link #transport} gets it as it was given. */
+    protected Mono<List<InetAddress>> ipsOf(String name) {
+        return Mono.just(List.of());
+    }
 
     protected abstract EventLoop events();
 

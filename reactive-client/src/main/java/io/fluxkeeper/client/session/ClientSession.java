@@ -13,6 +13,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
+import io.fluxkeeper.client.connection.NameLookup;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.support.FatalErrors;
@@ -157,11 +158,12 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         this.lagProbe = new PeerLagProbe(this);
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
+        NameLookup names = new NameLookup(loop, options.addresses(), addresses, options.connectTimeout());
         this.preferredPeerReturn =
-                new PreferredPeerReturn(loop, options, addresses, random, this::returnToPreferredPeer);
+                new PreferredPeerReturn(loop, options, addresses, names, random, this::returnToPreferredPeer);
         this.distances = new PeerDistances(loop, options, addresses, random, this::onReordered);
         this.peerDiscovery = new PeerDiscovery(loop, addresses, options.learnsPeers());
-        this.attacher = new SessionAttacher(loop, connector, addresses, options, newBackoff(), this);
+        this.attacher = new SessionAttacher(loop, connector, addresses, names, options, newBackoff(), this);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Link;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -52,7 +53,8 @@ final class PeerDistances {
     /** The far peers that the last survey found, if the next survey has yet to confirm them. */
     private @Nullable Set<Address> suspected;
 
-    private boolean known;
+    /** The peers whose distances are known. A name may come to stand for others. */
+    private Set<Address> known = Set.of();
 
     PeerDistances(ClientLoop loop, ClientOptions options, Addresses addresses, Random random, Listener listener) {
         this.loop = loop;
@@ -60,13 +62,13 @@ final class PeerDistances {
         this.addresses = addresses;
         this.pause = new Backoff(PAUSE_LONG, PAUSE_MAX, random);
         this.listener = listener;
-        this.known = options.addresses().size() == 1;
     }
 
     void attached(Link attached) {
         stop();
         link = attached;
-        if (!known) {
+        List<Address> peers = addresses.configured();
+        if (peers.size() > 1 && !known.containsAll(peers)) {
             timeAfter(PAUSE_SHORT, attached);
         }
     }
@@ -106,7 +108,7 @@ final class PeerDistances {
     private void survey(Link from) {
         Map<Address, RoundTrips> times = new ConcurrentHashMap<>();
         ClientLoop apart = loop.another();
-        work = Flux.fromIterable(options.addresses())
+        work = Flux.fromIterable(addresses.configured())
                 .flatMap(address -> StatusRequest.time(options, apart, address, trips -> times.put(address, trips)))
                 .count()
                 .subscribe(asked -> loop.execute(() -> surveyed(from, times)));
@@ -125,10 +127,11 @@ final class PeerDistances {
             return;
         }
         boolean confirmed = far.equals(before == null ? Set.of() : before);
-        known = confirmed
-                && times.keySet().containsAll(options.addresses())
-                && times.values().stream().allMatch(RoundTrips::isSteady);
-        if (!known) {
+        if (confirmed
+                && times.keySet().containsAll(addresses.configured())
+                && times.values().stream().allMatch(RoundTrips::isSteady)) {
+            known = Set.copyOf(times.keySet());
+        } else {
             startOverLater(from);
         }
         if (confirmed && !far.isEmpty()) {

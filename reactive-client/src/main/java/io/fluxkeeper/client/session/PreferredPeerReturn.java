@@ -6,10 +6,12 @@ import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
+import io.fluxkeeper.client.connection.NameLookup;
 import java.time.Duration;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 
 /**
  * Moves a client back to its preferred peer once that peer is serving again. Otherwise the clients of a restarted peer
@@ -38,15 +40,24 @@ final class PreferredPeerReturn {
     private final ClientLoop loop;
     private final ClientOptions options;
     private final Addresses addresses;
+    private final NameLookup names;
     private final Backoff pause;
     private final Migrator migrator;
 
+    private final Disposable.Swap lookup = Disposables.swap();
     private @Nullable Disposable next;
 
-    PreferredPeerReturn(ClientLoop loop, ClientOptions options, Addresses addresses, Random random, Migrator migrator) {
+    PreferredPeerReturn(
+            ClientLoop loop,
+            ClientOptions options,
+            Addresses addresses,
+            NameLookup names,
+            Random random,
+            Migrator migrator) {
         this.loop = loop;
         this.options = options;
         this.addresses = addresses;
+        this.names = names;
         this.pause = new Backoff(PAUSE_MIN, PAUSE_MAX, random);
         this.migrator = migrator;
     }
@@ -56,28 +67,34 @@ final class PreferredPeerReturn {
         if (peer.equals(addresses.preferred())) {
             next = loop.after(pause.base(), pause::reset);
         } else {
-            scheduleProbe();
+            scheduleProbe(peer);
         }
     }
 
     /** Stops probing until the next {@link #attached} call. */
     void stop() {
+        lookup.update(Disposables.disposed());
         if (next != null) {
             next.dispose();
             next = null;
         }
     }
 
-    private void scheduleProbe() {
-        next = loop.after(pause.current(), this::probe);
+    private void scheduleProbe(Address connected) {
+        next = loop.after(pause.current(), () -> names.refresh(lookup, () -> probe(connected)));
     }
 
-    private void probe() {
-        next = StatusRequest.query(options, options.connectTimeout(), loop.another(), addresses.preferred())
-                .subscribe(peer -> loop.execute(() -> onProbeResult(peer)));
+    private void probe(Address connected) {
+        Address preferred = addresses.preferred();
+        if (preferred == null || preferred.equals(connected)) { // the name has changed since the client connected
+            attached(connected);
+            return;
+        }
+        next = StatusRequest.query(options, options.connectTimeout(), loop.another(), preferred)
+                .subscribe(peer -> loop.execute(() -> onProbeResult(connected, peer)));
     }
 
-    private void onProbeResult(PeerStatus peer) {
+    private void onProbeResult(Address connected, PeerStatus peer) {
         if (next == null) {
             return; // stopped while the probe was in flight
         }
@@ -85,7 +102,7 @@ final class PreferredPeerReturn {
         if (serves && migrator.returnToPreferredPeer()) {
             pause.lengthen();
         } else {
-            scheduleProbe();
+            scheduleProbe(connected);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Credential;
 import io.fluxkeeper.client.connection.Link;
+import io.fluxkeeper.client.connection.NameLookup;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.core.Zxid;
@@ -92,6 +93,7 @@ final class SessionAttacher {
     private final ClientLoop loop;
     private final Connector connector;
     private final Addresses addresses;
+    private final NameLookup names;
     private final Duration peerTimeout;
     private final Backoff backoff;
     private final Listener listener;
@@ -101,6 +103,7 @@ final class SessionAttacher {
 
     private @Nullable Attempt attempt;
     private @Nullable Disposable wait;
+    private final Disposable.Swap lookup = Disposables.swap();
 
     /** Number of peers that have failed since the last successful response. */
     private int failures;
@@ -123,12 +126,14 @@ final class SessionAttacher {
             ClientLoop loop,
             Connector connector,
             Addresses addresses,
+            NameLookup names,
             ClientOptions options,
             Backoff backoff,
             Listener listener) {
         this.loop = loop;
         this.connector = connector;
         this.addresses = addresses;
+        this.names = names;
         this.peerTimeout = options.connectTimeout();
         this.credentials = options.credentials();
         this.backoff = backoff;
@@ -136,6 +141,10 @@ final class SessionAttacher {
     }
 
     void start() {
+        names.refresh(lookup, this::search);
+    }
+
+    private void search() {
         int leftInRound = addresses.size() - failures % addresses.size();
         attempt = new Attempt(leftInRound);
         attempt.search.begin();
@@ -224,6 +233,7 @@ final class SessionAttacher {
     }
 
     void stop() {
+        lookup.update(Disposables.disposed());
         if (wait != null) {
             wait.dispose();
             wait = null;

@@ -68,13 +68,12 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     }
 
     /**
-     * Queries all addresses in parallel and emits the results in order. Cold.
+     * Queries all peers at the given addresses in parallel and emits the results in order. Cold.
      *
      * @param queryTimeout the timeout for all queries together
      */
     public static Flux<PeerStatus> queryAll(ClientOptions options, Duration queryTimeout, ClientLoop loop) {
-        return Flux.fromIterable(options.addresses())
-                .flatMapSequential(address -> query(options, queryTimeout, loop, address), Integer.MAX_VALUE);
+        return Flux.defer(() -> new PeerListing(options, queryTimeout, loop).statuses());
     }
 
     /**

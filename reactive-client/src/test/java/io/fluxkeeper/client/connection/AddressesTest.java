@@ -2,6 +2,8 @@ package io.fluxkeeper.client.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -34,6 +36,20 @@ class AddressesTest {
         next(2);
         addresses.reached();
         assertThat(next(2)).containsExactlyInAnyOrderElementsOf(GIVEN);
+    }
+
+    @Test
+    void bothFamiliesOfOnePeerAreOneAddressThatStartsWithThePreferredFamily() {
+        Address name = GIVEN.get(0);
+        List<InetAddress> ips = List.of(NetUtil.LOCALHOST4, NetUtil.LOCALHOST6);
+        Addresses one = new Addresses(List.of(name), new Random(1));
+        one.resolved(name, name.peersAt(ips));
+
+        assertThat(one.size()).isOne();
+        for (int connection = 0; connection < 2; connection++) {
+            assertThat(one.next().ips()).isEqualTo(ips);
+            one.reached();
+        }
     }
 
     @Test

@@ -46,7 +46,12 @@ public record EnsemblePage(MemberAddresses members, PeersByClient peers) impleme
         return peers.query(
                         address,
                         token,
-                        client -> client.statusOfAllPeers(PEER_TIMEOUT).next().flatMap(EnsemblePage::orFailure))
+                        client -> client.statusOfAllPeers(PEER_TIMEOUT)
+                                // A member's name may have several IP addresses, of which only some answer.
+                                .takeUntil(peer -> peer.status() != null)
+                                .last()
+                                .map(peer -> new PeerStatus(address, peer.status(), peer.failure()))
+                                .flatMap(EnsemblePage::orFailure))
                 .transform(Timeouts.after(
                         PEER_TIMEOUT,
                         Mono.error(() -> new NotReachableException(address + " did not answer in time", null))))

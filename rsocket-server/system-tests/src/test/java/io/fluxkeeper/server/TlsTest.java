@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.PeerStatus;
+import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
@@ -22,6 +24,7 @@ import io.rsocket.core.RSocketConnector;
 import io.rsocket.transport.netty.client.WebsocketClientTransport;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
@@ -109,6 +113,27 @@ class TlsTest {
                         .set(ConfigKey.ADMIN, "127.0.0.1:0")
                         .set(ConfigKey.SUPER, "x509:CN=ann"),
                 client -> client.tls(ca).certificate(ann, ann));
+    }
+
+    /** The certificate names {@code localhost} and also 127.0.0.1, which must not make up for a wrong name. */
+    @ParameterizedTest
+    @CsvSource({"localhost, true", "other.invalid, false"})
+    void aPeerBehindASharedNameMustHaveThatName(String name, boolean accepted) {
+        Address peer =
+                new Address(name, Port.CLIENTS.address().port(), List.of(InetAddress.getLoopbackAddress()), true);
+
+        PeerStatus answer = FluxkeeperClient.builder()
+                .peer(peer)
+                .tls(ca)
+                .certificate(ann, ann)
+                .statusOfAllPeers(Duration.ofSeconds(30))
+                .blockLast();
+
+        if (accepted) {
+            assertThat(answer.failure()).isNull();
+        } else {
+            assertThat(answer.failure()).hasMessageContaining("does not match the host name");
+        }
     }
 
     /** The ports of the strict peer. */

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.PeerStatus;
+import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -66,7 +66,6 @@ final class BlockingClient implements AutoCloseable {
     private final Mono<FluxkeeperClient> withoutSession;
     private final Supplier<FluxkeeperClientBuilder> single;
     private final Consumer<FluxkeeperClientBuilder> tls;
-    private final List<String> each;
     private final ZnodePath root;
     private final String addresses;
     private final Duration timeout;
@@ -121,8 +120,6 @@ final class BlockingClient implements AutoCloseable {
             addCredentials.accept(all);
             return all;
         };
-        this.each =
-                Stream.of(addresses).map(address -> address.split("/", 2)[0]).toList();
         this.single = () -> {
             FluxkeeperClientBuilder one =
                     FluxkeeperClient.builder().requestTimeout(timeout).connectTimeout(timeout);
@@ -205,7 +202,7 @@ final class BlockingClient implements AutoCloseable {
         return connect((sessionTimeout == null ? builder : builder.sessionTimeout(sessionTimeout)).connect());
     }
 
-    /** The status of every address, reachable or not. */
+    /** The status of every peer, reachable or not. */
     List<PeerStatus> statusOfAllPeers() throws InterruptedException {
         List<PeerStatus> all = await(statuses);
         while (all.stream().allMatch(peer -> peer.status() == null) && isStarting()) {
@@ -219,7 +216,7 @@ final class BlockingClient implements AutoCloseable {
         return single.get()
                 .addresses(address)
                 .statusOfAllPeers(timeout.compareTo(SHORT_TIMEOUT) < 0 ? timeout : SHORT_TIMEOUT)
-                .single();
+                .reduce((first, other) -> first.status() == null && other.status() != null ? other : first);
     }
 
     /**
@@ -230,16 +227,33 @@ final class BlockingClient implements AutoCloseable {
     record PeerResponse<T>(
             String address, @Nullable T value, @Nullable Throwable failure) {}
 
-    /** Sends the request to every address concurrently, each over a separate connection. */
+    /** Sends the request to every peer concurrently, each over a separate connection. */
     <T> List<PeerResponse<T>> queryEach(Function<FluxkeeperClient, Mono<T>> request) throws InterruptedException {
-        return awaitEnd(Flux.fromIterable(each)
+        return awaitEnd(Flux.fromIterable(peers())
                 .flatMapSequential(address -> query(address, request), Integer.MAX_VALUE)
                 .collectList());
     }
 
-    /** Sends the request to the peer at {@code address}, subject to the command's timeout. */
-    <T> Mono<PeerResponse<T>> query(String address, Function<FluxkeeperClient, Mono<T>> request) {
-        return Mono.usingWhen(single.get().addresses(address).connect(), request, FluxkeeperClient::close)
+    private List<Address> peers() throws InterruptedException {
+        return awaitEnd(allPeersBuilder.get().peers(timeout).collectList());
+    }
+
+    /** Sends the request to one of the peers that {@link #statusOfAllPeers} lists, subject to the command's timeout. */
+    <T> PeerResponse<T> query(PeerStatus listed, Function<FluxkeeperClient, Mono<T>> request)
+            throws InterruptedException {
+        String address = listed.address();
+        for (Address peer : peers()) {
+            if (peer.toString().equals(address)) {
+                return awaitEnd(query(peer, request));
+            }
+        }
+        return new PeerResponse<>(
+                address, null, new NotReachableException(addresses + " no longer leads to " + address, null));
+    }
+
+    private <T> Mono<PeerResponse<T>> query(Address peer, Function<FluxkeeperClient, Mono<T>> request) {
+        String address = peer.toString();
+        return Mono.usingWhen(single.get().peer(peer).connect(), request, FluxkeeperClient::close)
                 .map(value -> new PeerResponse<>(address, value, null))
                 .timeout(timeout.plus(RESPONSE_WAIT_MIN))
                 .onErrorResume(failure -> Mono.just(new PeerResponse<>(address, null, failure)));

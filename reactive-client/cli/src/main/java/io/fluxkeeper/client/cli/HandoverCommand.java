@@ -53,8 +53,7 @@ final class HandoverCommand extends ServiceCommand {
         ServerReply.Status view = Objects.requireNonNull(old.status());
         PeerId from = Objects.requireNonNullElse(view.leader(), view.peer());
         long startNanos = System.nanoTime();
-        PeerResponse<ServerReply.HandedOver> answer =
-                service.awaitEnd(service.query(old.address(), client -> handOver(client.admin(), from)));
+        PeerResponse<ServerReply.HandedOver> answer = service.query(old, client -> handOver(client.admin(), from));
         if (answer.failure() != null) {
             throw answer.failure() instanceof BadRequestException refused && Failures.isUnsupported(refused)
                     ? new IllegalStateException(PeerFailures.describe(refused))

@@ -65,7 +65,7 @@ final class PeersCommand extends ServiceCommand {
             Map<Measure, Long> times = new TreeMap<>();
             for (PeerResponse<Map<Measure, Long>> each : measured) {
                 if (each.value() != null
-                        && (all ? each.address().equals(statuses.get(i).address()) : each.equals(measured.get(i)))) {
+                        && each.address().equals(statuses.get(i).address())) {
                     times.putAll(each.value());
                 }
             }
