@@ -7,6 +7,7 @@ import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.Timer;
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.client.session.ClientSession;
+import io.fluxkeeper.client.session.EnsemblePin;
 import io.fluxkeeper.client.session.PeerListing;
 import io.fluxkeeper.client.session.StatusRequest;
 import io.fluxkeeper.core.binary.JacksonModules;
@@ -60,6 +61,7 @@ public final class FluxkeeperClientBuilder {
     private @Nullable ClientTls cachedTls;
 
     private @Nullable CallObserver observer;
+    private @Nullable EnsemblePin pin;
     private @Nullable Timer timer;
     private @Nullable Random random;
 
@@ -221,6 +223,16 @@ public final class FluxkeeperClientBuilder {
         return this;
     }
 
+    /**
+     * Keeps this client with the ensemble of the other clients that have this pin. Not part of the API.
+     *
+     * @hidden
+     */
+    public FluxkeeperClientBuilder pin(EnsemblePin shared) {
+        pin = shared;
+        return this;
+    }
+
     private @Nullable ClientTls tls() {
         ClientTls known = cachedTls;
         if (known == null && tlsEnabled) {
@@ -353,6 +365,7 @@ public final class FluxkeeperClientBuilder {
         ClientOptions options = options();
         Timer clock = timer;
         Random randomSource = random;
+        EnsemblePin shared = pin;
         boolean closes = closeOnExit;
         RootPath top = root;
         Codec values = codec;
@@ -360,7 +373,8 @@ public final class FluxkeeperClientBuilder {
         return Mono.defer(() -> ClientSession.open(
                         options,
                         ClientLoop.next(clock),
-                        randomSource == null ? SimulatedHost.newRandom() : randomSource))
+                        randomSource == null ? SimulatedHost.newRandom() : randomSource,
+                        shared))
                 .map(opened -> new FluxkeeperClient(opened, top, values))
                 .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::ensureRoot) : opening)
                 .doOnNext(client -> {
@@ -388,7 +402,7 @@ public final class FluxkeeperClientBuilder {
      */
     public FluxkeeperClient start() {
         ClientSession started = ClientSession.inBackground(
-                options(), ClientLoop.next(timer), random == null ? SimulatedHost.newRandom() : random);
+                options(), ClientLoop.next(timer), random == null ? SimulatedHost.newRandom() : random, pin);
         FluxkeeperClient client = new FluxkeeperClient(started, root, codec);
         if (session && !root.isNone()) {
             MissingZnodes.createBeforeFirstWrite(client.withoutRoot(), root.top());

@@ -3,6 +3,7 @@ package io.fluxkeeper.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -26,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -46,6 +48,7 @@ final class TestServer implements AutoCloseable {
 
     private final List<RSocket> connections = new CopyOnWriteArrayList<>();
     private volatile @Nullable String dataMimeType;
+    private volatile List<ServerReply.Member> members = List.of();
     private volatile boolean listening;
     private volatile boolean answersTiming = true;
     private @Nullable CloseableChannel channel;
@@ -127,6 +130,13 @@ final class TestServer implements AutoCloseable {
         answersTiming = false;
     }
 
+    /** Sets the addresses of the members, whose ids count from 1. */
+    void listMembers(String... addresses) {
+        members = IntStream.range(0, addresses.length)
+                .mapToObj(i -> new ServerReply.Member(new PeerId(i + 1), addresses[i], "voter", true))
+                .toList();
+    }
+
     /** Asserts that no unexpected request has arrived. */
     void expectNothing() {
         assertThat(received).extracting(each -> each.request).isEmpty();
@@ -201,8 +211,7 @@ final class TestServer implements AutoCloseable {
 
         private Mono<Payload> one(Received<?> next) {
             if (next.request instanceof ClientRequest.ListMembers) { // the client polls this in every test
-                return Mono.just(
-                        DefaultPayload.create(CODEC.write(new ServerReply.Members(Zxid.ZERO, null, List.of()))));
+                return Mono.just(DefaultPayload.create(CODEC.write(new ServerReply.Members(Zxid.ZERO, null, members))));
             }
             boolean asksStatus = next.request instanceof ClientRequest.EnsembleStatus;
             if (asksStatus && greeted && answersTiming) {

@@ -88,6 +88,11 @@ public interface AtomicBroadcast {
     /** The voting configuration as this peer knows it; null if it knows none yet. */
     @Nullable JointConfig members();
 
+    /** The ensemble's id in hexadecimal, by which clients recognize it; null until this peer belongs to an ensemble. */
+    default @Nullable String ensembleId() {
+        return null;
+    }
+
     /** See {@link VoterTracker#voterSetsInUse}. */
     List<VoterSet> voterSetsInUse();
 

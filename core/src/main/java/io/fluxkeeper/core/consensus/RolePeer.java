@@ -308,6 +308,13 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
+    public final @Nullable String ensembleId() {
+        long id = peer.bootstrap.ensembleId();
+        // A founding peer may still adopt another peer's proposal.
+        return id == 0 || peer.bootstrap.membership() == Membership.FOUNDING ? null : Long.toHexString(id);
+    }
+
+    @Override
     public final Zxid lastLogged() {
         return log.last();
     }

@@ -348,7 +348,8 @@ public final class Replica {
                 watches.size() + recipes.size() + fifo.watches(),
                 context.state.znodeCount(),
                 context.config.version(),
-                note == null ? null : redirector.withReferral(note));
+                note == null ? null : redirector.withReferral(note),
+                context.broadcast.ensembleId());
     }
 
     private static @Nullable String withWarning(@Nullable String note, @Nullable String warning) {

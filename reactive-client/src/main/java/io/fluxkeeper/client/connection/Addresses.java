@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +96,11 @@ public final class Addresses {
     /** The peers at the configured addresses. */
     public List<Address> configured() {
         return order.stream().filter(peer -> !vacant.contains(peer)).toList();
+    }
+
+    /** The configured and the discovered peers. */
+    public List<Address> all() {
+        return Stream.concat(configured().stream(), discovered.stream()).toList();
     }
 
     /** Records a connection to a peer that serves. */

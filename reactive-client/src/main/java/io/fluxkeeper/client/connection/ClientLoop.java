@@ -84,6 +84,11 @@ public final class ClientLoop implements Executor {
         linkageListeners.add(owner);
     }
 
+    /** Removes a listener that ends before the loop's client does. */
+    public void removeLinkageListener(Consumer<LinkageError> owner) {
+        linkageListeners.remove(owner);
+    }
+
     void reportLinkageError(LinkageError why) {
         events.execute(() -> linkageListeners.forEach(owner -> owner.accept(why)));
     }

@@ -78,6 +78,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final Connector connector;
     private final SessionAttacher attacher;
     private final Addresses addresses;
+    private final EnsemblePin pin;
+    private final EnsembleGuard guard;
     private final PreferredPeerReturn preferredPeerReturn;
     private final PeerDistances distances;
     private final PeerDiscovery peerDiscovery;
@@ -133,7 +135,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** The fatal error that makes the client unusable, or null. */
     private @Nullable ClientClosedException broken;
 
-    private ClientSession(ClientOptions options, ClientLoop loop, Random random, boolean readOnly) {
+    private ClientSession(ClientOptions options, ClientLoop loop, Random random, EnsemblePin pin, boolean readOnly) {
+        this.pin = pin;
         this.readOnly = readOnly;
         this.staleReads = new StaleReads(this, this::connectReadOnly);
         this.options = options;
@@ -159,11 +162,12 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
         NameLookup names = new NameLookup(loop, options.addresses(), addresses, options.connectTimeout());
+        this.guard = new EnsembleGuard(pin, loop, options, addresses, new GuardHost());
         this.preferredPeerReturn =
-                new PreferredPeerReturn(loop, options, addresses, names, random, this::returnToPreferredPeer);
-        this.distances = new PeerDistances(loop, options, addresses, random, this::onReordered);
-        this.peerDiscovery = new PeerDiscovery(loop, addresses, options.learnsPeers());
-        this.attacher = new SessionAttacher(loop, connector, addresses, names, options, newBackoff(), this);
+                new PreferredPeerReturn(loop, options, addresses, names, guard, random, this::returnToPreferredPeer);
+        this.distances = new PeerDistances(loop, options, addresses, guard, random, this::onReordered);
+        this.peerDiscovery = new PeerDiscovery(loop, addresses, pin, options.learnsPeers());
+        this.attacher = new SessionAttacher(loop, connector, addresses, names, guard, options, newBackoff(), this);
     }
 
     /**
@@ -171,10 +175,16 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
      * loop once it is attached to a peer.
      */
     public static Mono<ClientSession> open(ClientOptions options, ClientLoop loop, Random random) {
+        return open(options, loop, random, null);
+    }
+
+    /** @param shared the pin of other clients, whose ensemble this client stays with; null for a pin of its own */
+    public static Mono<ClientSession> open(
+            ClientOptions options, ClientLoop loop, Random random, @Nullable EnsemblePin shared) {
         return new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super ClientSession> actual) {
-                ClientSession session = new ClientSession(options, loop, random, false);
+                ClientSession session = new ClientSession(options, loop, random, orNew(shared), false);
                 Opening opening = session.new Opening(actual);
                 actual.onSubscribe(opening);
                 loop.execute(() -> session.start(opening));
@@ -187,7 +197,13 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
      * it.
      */
     public static ClientSession inBackground(ClientOptions options, ClientLoop loop, Random random) {
-        ClientSession session = new ClientSession(options, loop, random, false);
+        return inBackground(options, loop, random, null);
+    }
+
+    /** @param shared as for {@link #open(ClientOptions, ClientLoop, Random, EnsemblePin)} */
+    public static ClientSession inBackground(
+            ClientOptions options, ClientLoop loop, Random random, @Nullable EnsemblePin shared) {
+        ClientSession session = new ClientSession(options, loop, random, orNew(shared), false);
         loop.execute(() -> {
             loop.onLinkageError(session::broken);
             session.deadlines.begin();
@@ -196,8 +212,12 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         return session;
     }
 
+    private static EnsemblePin orNew(@Nullable EnsemblePin shared) {
+        return shared == null ? new EnsemblePin(logged -> {}) : shared;
+    }
+
     private ClientSession connectReadOnly() {
-        ClientSession connection = new ClientSession(options.forStaleReads(), loop, random, true);
+        ClientSession connection = new ClientSession(options.forStaleReads(), loop, random, pin, true);
         connection.deadlines.begin();
         connection.attacher.start();
         return connection;
@@ -539,8 +559,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         } else {
             preferredPeerReturn.attached(attached.address());
             distances.attached(attached);
+            peerDiscovery.attached(attached);
         }
-        peerDiscovery.attached(attached);
+        guard.attached();
         seenOnConnection = Zxid.ZERO;
         attached.whenClosed(reason -> lost(attached, reason));
         boolean isNew = session == null;
@@ -596,7 +617,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     @Override
     public boolean onOpenRefused(ServerReply.Refused refused) {
-        seen(refused.zxid());
+        if (!guard.isPinned()) { // otherwise the zxid may be another ensemble's
+            seen(refused.zxid());
+        }
         peerDiscovery.learnFrom(refused.message());
         switch (refused.code().next()) {
             case SESSION_OVER -> {
@@ -691,6 +714,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     /** Fails over to the next peer. */
     private void leave(Link left, Throwable why) {
+        guard.contact();
         left.close(); // close first, so that detaching the watches sends no cancel frames
         watches.detached();
         recipeStreams.forEach(RecipeSubscription::detached);
@@ -794,6 +818,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             watch.end(last instanceof SessionState.Expired || broken != null ? terminationError() : null);
         }
         if (left != null) {
+            guard.contact();
             left.close();
         }
         closed.tryEmitEmpty();
@@ -823,6 +848,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public void progress() {
         attacher.resetBackoff();
+        peerDiscovery.onServed();
     }
 
     @Override
@@ -850,12 +876,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         Zxid before = atLeast;
         Zxid now = Zxid.max(zxid, seenOnConnection);
         if (before != null && before.isAfter(now)) {
-            LOG.warn(
-                    "{}: the service's zxid went back to {} from {}."
-                            + " The service was reinitialised or restored from a backup",
-                    name(),
-                    now,
-                    before);
+            String warning = "the service's zxid went back to " + now + " from " + before
+                    + ". The service was reinitialised or restored from a backup";
+            LOG.warn("{}: {}", name(), warning);
+            pin.warn(warning);
             atLeast = now;
         }
     }
@@ -886,6 +910,29 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public WatchRegistry watches() {
         return watches;
+    }
+
+    private final class GuardHost implements EnsembleGuard.Host {
+        @Override
+        public boolean isReadOnly() {
+            return readOnly;
+        }
+
+        @Override
+        public Duration sessionTimeout() {
+            return closeStepMax();
+        }
+
+        @Override
+        public Duration leaseLeft() {
+            return heartbeats.leaseLeft(null);
+        }
+
+        @Override
+        public void onOtherEnsemble() {
+            atLeast = null;
+            staleReads.close();
+        }
     }
 
     /** The subscriber waiting for the session to open. */

@@ -20,13 +20,11 @@ import reactor.core.Disposable;
 
 /**
  * Learns the members' addresses, by polling and from the {@link Referral} of a removed peer, so that the client can find
- * the ensemble even after all its configured peers have been replaced. Confined to the client's event loop.
+ * the ensemble even after all its configured peers have been replaced. Also tells the {@link EnsemblePin} what the
+ * connected peer says about its ensemble. Confined to the client's event loop.
  */
 final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
-    /**
-     * The delay between connecting and the first request for the member list. The delay spares short-lived programs
-     * that request.
-     */
+    /** The delay between connecting and the first poll, which spares short-lived programs that request. */
     static final Duration INITIAL_DELAY = Duration.ofSeconds(2);
 
     static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
@@ -35,11 +33,16 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
 
     private final ClientLoop loop;
     private final Addresses addresses;
+    private final EnsemblePin pin;
     private final boolean enabled;
     private @Nullable Link link;
     private @Nullable Disposable next;
 
-    PeerDiscovery(ClientLoop loop, Addresses addresses, boolean enabled) {
+    /** Whether the client's first peer could not name its ensemble, because it did not serve yet. */
+    private boolean awaitsService;
+
+    PeerDiscovery(ClientLoop loop, Addresses addresses, EnsemblePin pin, boolean enabled) {
+        this.pin = pin;
         this.enabled = enabled;
         this.loop = loop;
         this.addresses = addresses;
@@ -47,15 +50,27 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
 
     void attached(Link attached) {
         stop();
-
+        link = attached;
+        if (pin.pinned().id() == null || pin.pinned().members().isEmpty()) {
+            // This request precedes the application's, so that the client knows its ensemble before it relies on it.
+            request();
+        }
         if (enabled) {
-            link = attached;
             next = loop.after(INITIAL_DELAY, this::poll);
+        }
+    }
+
+    /** Reports that the peer has answered a call, and so lists the members now. */
+    void onServed() {
+        if (awaitsService) {
+            awaitsService = false;
+            request();
         }
     }
 
     /** Stops polling until the next {@link #attached} call. */
     void stop() {
+        awaitsService = false;
         link = null;
         if (next != null) {
             next.dispose();
@@ -78,21 +93,29 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
 
     private void poll() {
         if (link != null) {
-            link.request(Routes.ENSEMBLE_MEMBERS, new ClientRequest.ListMembers(), 0, this);
+            request();
             next = loop.after(POLL_INTERVAL, this::poll);
+        }
+    }
+
+    private void request() {
+        if (link != null) {
+            link.request(Routes.ENSEMBLE_MEMBERS, new ClientRequest.ListMembers(), 0, this);
         }
     }
 
     @Override
     public void onReply(ServerReply.Members members, int any) {
+        pin.learn(EnsemblePin.Identity.of(members));
+        if (!enabled) {
+            return;
+        }
         List<Address> discovered = new ArrayList<>();
         boolean written = members.version() != null; // null if the membership has never changed
         for (ServerReply.Member member : members.members()) {
             String memberAddress = member.address();
             if (written && memberAddress != null && !member.wanted().equals("none")) {
-                int last = memberAddress.lastIndexOf(':');
-                discovered.add(Address.parse(memberAddress.substring(0, memberAddress.lastIndexOf(':', last - 1))
-                        + memberAddress.substring(last)));
+                discovered.add(clientAddress(memberAddress));
             }
         }
         if (written && discovered.size() < members.members().size()) {
@@ -103,10 +126,17 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
         }
     }
 
+    /** Drops the peer port from {@code HOST:PEERPORT:CLIENTPORT}. */
+    static Address clientAddress(String member) {
+        int last = member.lastIndexOf(':');
+        return Address.parse(member.substring(0, member.lastIndexOf(':', last - 1)) + member.substring(last));
+    }
+
     /** Stops polling if the server is too old to support the request. The known addresses stay in use. */
     @Override
     public void onRefused(ServerReply.Refused refused, int any) {
         learnFrom(refused.message());
+        awaitsService = !pin.isSet();
         if (refused.code().next() == ErrorCode.Next.BAD_REQUEST) {
             stop();
         }

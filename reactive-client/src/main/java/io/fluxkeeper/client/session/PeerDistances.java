@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -42,6 +43,7 @@ final class PeerDistances {
     private final ClientLoop loop;
     private final ClientOptions options;
     private final Addresses addresses;
+    private final EnsembleGuard guard;
     private final Backoff pause;
     private final Listener listener;
 
@@ -56,10 +58,17 @@ final class PeerDistances {
     /** The peers whose distances are known. A name may come to stand for others. */
     private Set<Address> known = Set.of();
 
-    PeerDistances(ClientLoop loop, ClientOptions options, Addresses addresses, Random random, Listener listener) {
+    PeerDistances(
+            ClientLoop loop,
+            ClientOptions options,
+            Addresses addresses,
+            EnsembleGuard guard,
+            Random random,
+            Listener listener) {
         this.loop = loop;
         this.options = options;
         this.addresses = addresses;
+        this.guard = guard;
         this.pause = new Backoff(PAUSE_LONG, PAUSE_MAX, random);
         this.listener = listener;
     }
@@ -109,9 +118,29 @@ final class PeerDistances {
         Map<Address, RoundTrips> times = new ConcurrentHashMap<>();
         ClientLoop apart = loop.another();
         work = Flux.fromIterable(addresses.configured())
-                .flatMap(address -> StatusRequest.time(options, apart, address, trips -> times.put(address, trips)))
+                .flatMap(address -> StatusRequest.query(
+                        options,
+                        options.connectTimeout(),
+                        apart,
+                        address,
+                        guard.ifOwn(timing(apart, trips -> times.put(address, trips)))))
                 .count()
                 .subscribe(asked -> loop.execute(() -> surveyed(from, times)));
+    }
+
+    private static StatusRequest.FollowUp timing(ClientLoop loop, Consumer<RoundTrips> timed) {
+        return (link, status, done) -> {
+            if (!status.serving()) {
+                done.run();
+                return;
+            }
+            RoundTrips.measure(loop, link, trips -> {
+                if (trips != null) {
+                    timed.accept(trips);
+                }
+                done.run();
+            });
+        };
     }
 
     private void surveyed(Link from, Map<Address, RoundTrips> times) {

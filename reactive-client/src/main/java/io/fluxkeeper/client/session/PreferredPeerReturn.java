@@ -1,7 +1,6 @@
 package io.fluxkeeper.client.session;
 
 import io.fluxkeeper.client.ClientOptions;
-import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.Backoff;
@@ -9,6 +8,7 @@ import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.NameLookup;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -41,6 +41,7 @@ final class PreferredPeerReturn {
     private final ClientOptions options;
     private final Addresses addresses;
     private final NameLookup names;
+    private final EnsembleGuard guard;
     private final Backoff pause;
     private final Migrator migrator;
 
@@ -52,12 +53,14 @@ final class PreferredPeerReturn {
             ClientOptions options,
             Addresses addresses,
             NameLookup names,
+            EnsembleGuard guard,
             Random random,
             Migrator migrator) {
         this.loop = loop;
         this.options = options;
         this.addresses = addresses;
         this.names = names;
+        this.guard = guard;
         this.pause = new Backoff(PAUSE_MIN, PAUSE_MAX, random);
         this.migrator = migrator;
     }
@@ -90,15 +93,19 @@ final class PreferredPeerReturn {
             attached(connected);
             return;
         }
-        next = StatusRequest.query(options, options.connectTimeout(), loop.another(), preferred)
-                .subscribe(peer -> loop.execute(() -> onProbeResult(connected, peer)));
+        AtomicBoolean serves = new AtomicBoolean();
+        StatusRequest.FollowUp check = guard.ifOwn((link, status, done) -> {
+            serves.set(status.serving());
+            done.run();
+        });
+        next = StatusRequest.query(options, options.connectTimeout(), loop.another(), preferred, check)
+                .subscribe(peer -> loop.execute(() -> onProbeResult(connected, serves.get())));
     }
 
-    private void onProbeResult(Address connected, PeerStatus peer) {
+    private void onProbeResult(Address connected, boolean serves) {
         if (next == null) {
             return; // stopped while the probe was in flight
         }
-        boolean serves = peer.status() != null && peer.status().serving();
         if (serves && migrator.returnToPreferredPeer()) {
             pause.lengthen();
         } else {

@@ -23,17 +23,20 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.link.HappyEyeballs;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
 
 /**
  * Finds a peer and opens or reattaches the session there. Connection attempts are staggered by {@link HappyEyeballs}.
  * If a peer connects but rejects the session, the next peer is tried immediately. After all peers have failed, the next
- * round starts after an exponential backoff. The session is never requested from two peers at once. Confined to the
+ * round starts after an exponential backoff. A peer that reattaches the session belongs to the client's ensemble; any
+ * other use of a peer needs the consent of the {@link EnsembleGuard}. The session is never requested from two peers at once. Confined to the
  * client's event loop.
  */
 final class SessionAttacher {
@@ -94,6 +97,7 @@ final class SessionAttacher {
     private final Connector connector;
     private final Addresses addresses;
     private final NameLookup names;
+    private final EnsembleGuard guard;
     private final Duration peerTimeout;
     private final Backoff backoff;
     private final Listener listener;
@@ -127,6 +131,7 @@ final class SessionAttacher {
             Connector connector,
             Addresses addresses,
             NameLookup names,
+            EnsembleGuard guard,
             ClientOptions options,
             Backoff backoff,
             Listener listener) {
@@ -134,6 +139,7 @@ final class SessionAttacher {
         this.connector = connector;
         this.addresses = addresses;
         this.names = names;
+        this.guard = guard;
         this.peerTimeout = options.connectTimeout();
         this.credentials = options.credentials();
         this.backoff = backoff;
@@ -215,6 +221,9 @@ final class SessionAttacher {
         if (why == null) {
             return null;
         }
+        if (why instanceof EnsembleGuard.OtherEnsembleException) {
+            return why.getMessage();
+        }
         return (why instanceof FluxkeeperException
                         ? "the ensemble refuses this client: "
                         : "no peer accepts this client: ")
@@ -226,6 +235,7 @@ final class SessionAttacher {
         if (why instanceof RefusedException
                 || why instanceof BadRequestException
                 || why instanceof TooBusyException
+                || why instanceof EnsembleGuard.OtherEnsembleException
                 || StreamErrors.isPermanent(why)) {
             roundRefusal = why;
         }
@@ -257,6 +267,11 @@ final class SessionAttacher {
         return refused == null ? lastFailure : refused;
     }
 
+    private static ServerReply.Refused notServing(ServerReply.Status status) {
+        String why = "peer " + status.peer() + " is not serving" + (status.note() == null ? "" : ": " + status.note());
+        return ServerReply.Refused.of(Zxid.ZERO, ErrorCode.NOT_SERVING, why);
+    }
+
     /**
      * One attempt to attach the session: connects to peers in a staggered race, then attaches the session at the first
      * peer that answers.
@@ -265,7 +280,8 @@ final class SessionAttacher {
             implements HappyEyeballs.Listener<Candidate, Link>, ReplyHandler<ServerReply.SessionOpened> {
         private final HappyEyeballs<Candidate, Link> search;
         private final Disposable.Swap credentialRead = Disposables.swap();
-        private @Nullable Disposable timeout;
+        private final Disposable.Swap admission = Disposables.swap();
+        private final Disposable.Swap timeout = Disposables.swap();
         private @Nullable Link link;
         private long sentNanos;
         private boolean authenticating;
@@ -293,8 +309,7 @@ final class SessionAttacher {
         @Override
         public void reached(Candidate peer, Link found) {
             link = found;
-            Duration left = peerTimeout.minusNanos(loop.nanos() - peer.sinceNanos());
-            timeout = loop.after(left.isNegative() ? Duration.ZERO : left, () -> timedOut(peer.address()));
+            setTimeout(found, peerTimeout.minusNanos(loop.nanos() - peer.sinceNanos()));
             if (listener.isReadOnly()) {
                 found.request(
                         Routes.PEER_READ_ONLY,
@@ -339,16 +354,45 @@ final class SessionAttacher {
         private void open(Link found) {
             ClientRequest.OpenSession open = listener.openRequest();
             if (open == null) {
-                // An open connection alone does not prove that the peer responds.
-                found.request(
-                        Routes.ENSEMBLE_STATUS,
-                        new ClientRequest.EnsembleStatus(),
-                        0,
-                        new Step<ServerReply.Status>(this::onStatus));
+                // Also the first peer is asked, because an open connection alone does not prove that it responds.
+                admit(found, verdict -> onStatus(verdict.status()));
+            } else if (open.session() == null && guard.isPinned()) {
+                admit(found, verdict -> requestSession(found));
+            } else {
+                requestSession(found);
+            }
+        }
+
+        private void requestSession(Link found) {
+            sentNanos = loop.nanos();
+            found.request(Routes.SESSION_OPEN, Objects.requireNonNull(listener.openRequest()), 0, this);
+        }
+
+        /** Asks the peer for its status, and continues if the guard admits it. */
+        private void admit(Link found, Consumer<EnsemblePin.Verdict> then) {
+            found.request(
+                    Routes.ENSEMBLE_STATUS,
+                    new ClientRequest.EnsembleStatus(),
+                    0,
+                    new Step<ServerReply.Status>(status ->
+                            guard.check(found, status, verdict -> onVerdict(found, verdict, then), this::refused)));
+        }
+
+        private void onVerdict(Link found, EnsemblePin.Verdict verdict, Consumer<EnsemblePin.Verdict> then) {
+            if (attempt != this) {
                 return;
             }
-            sentNanos = loop.nanos();
-            found.request(Routes.SESSION_OPEN, open, 0, this);
+            if (verdict.match() == EnsemblePin.Match.OTHER) {
+                await(found, guard.leaveFor(found.address(), verdict), () -> then.accept(verdict));
+            } else if (guard.accept(verdict)) {
+                then.accept(verdict);
+            } else {
+                believe(notServing(verdict.status()));
+            }
+        }
+
+        private void setTimeout(Link found, Duration left) {
+            timeout.update(loop.after(left.isNegative() ? Duration.ZERO : left, () -> timedOut(found.address())));
         }
 
         private void onStatus(ServerReply.Status status) {
@@ -358,9 +402,7 @@ final class SessionAttacher {
             if (status.serving() || !listener.needsServingPeer()) {
                 done(null);
             } else {
-                String why = "peer " + status.peer() + " is not serving"
-                        + (status.note() == null ? "" : ": " + status.note());
-                onRefused(ServerReply.Refused.of(Zxid.ZERO, ErrorCode.NOT_SERVING, why), 0);
+                onRefused(notServing(status), 0);
             }
         }
 
@@ -374,6 +416,35 @@ final class SessionAttacher {
 
         @Override
         public void onRefused(ServerReply.Refused refused, int any) {
+            Link found = link;
+            if (attempt != this || found == null || refused.code() != ErrorCode.SESSION_EXPIRED) {
+                believe(refused);
+            } else if (guard.isPinned()) {
+                admit(found, verdict -> onExpiry(found, refused, verdict.byId()));
+            } else {
+                onExpiry(found, refused, false);
+            }
+        }
+
+        /** Any ensemble calls a session that it does not know expired. */
+        private void onExpiry(Link found, ServerReply.Refused refused, boolean identified) {
+            if (identified) {
+                believe(refused);
+            } else {
+                await(found, guard.confirmExpiry(found.address()), () -> believe(refused));
+            }
+        }
+
+        /** Waits for a decision of the guard, which has a timeout of its own. */
+        private void await(Link found, Mono<Void> consent, Runnable then) {
+            timeout.update(Disposables.disposed());
+            admission.replace(consent.subscribe(null, this::refused, () -> {
+                setTimeout(found, peerTimeout);
+                then.run();
+            }));
+        }
+
+        private void believe(ServerReply.Refused refused) {
             if (attempt == this && listener.onOpenRefused(refused)) {
                 if (refused.code() == ErrorCode.NO_AUTH) {
                     authFailure = refused;
@@ -437,11 +508,10 @@ final class SessionAttacher {
         }
 
         void abort() {
-            if (timeout != null) {
-                timeout.dispose();
-            }
+            timeout.dispose();
             search.dispose();
             credentialRead.dispose();
+            admission.dispose();
             if (link != null) {
                 link.close();
             }

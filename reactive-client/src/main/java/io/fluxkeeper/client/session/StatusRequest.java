@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
@@ -29,22 +30,34 @@ import reactor.core.publisher.Mono;
 /** Queries one address for its status over a dedicated connection. Confined to one event loop. */
 public final class StatusRequest extends SingleValueSubscription<PeerStatus>
         implements ReplyHandler<ServerReply.Status> {
+    /** Further use of the connection. Runs on the request's event loop, within its timeout. */
+    interface FollowUp {
+        /** Runs {@code done} when the connection is no longer needed. */
+        void onStatus(Link link, ServerReply.Status status, Runnable done);
+
+        /** Called instead if the peer requires a login and can neither accept nor reject it, as without a quorum. */
+        default void onLoginUndecided() {}
+    }
+
     private final ClientLoop loop;
     private final Connector connector;
     private final Duration queryTimeout;
     private final Address address;
 
-    /** Receives the round-trip times of a peer that serves; null if they are not wanted. */
-    private final @Nullable Consumer<RoundTrips> timed;
+    private final FollowUp followUp;
 
     private final List<Credential> credentials;
     private final Disposable.Swap credentialRead = Disposables.swap();
+    private final Consumer<LinkageError> onLinkageError = error -> failed(ClientClosedException.of(error));
 
     /**
      * Whether to send the credentials before the status request. The first attempt is anonymous, because an unhealthy
      * peer may be unable to verify credentials. This flag is set if that attempt fails.
      */
     private boolean authenticating;
+
+    /** Whether a credential is on its way to a connected peer. */
+    private boolean loggingIn;
 
     private @Nullable Disposable connecting;
     private @Nullable Disposable timeout;
@@ -55,7 +68,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
             Duration queryTimeout,
             ClientLoop loop,
             Address address,
-            @Nullable Consumer<RoundTrips> timed,
+            FollowUp followUp,
             CoreSubscriber<? super PeerStatus> actual) {
         super(actual);
         this.loop = loop;
@@ -63,7 +76,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
                 new Connector(loop, queryTimeout, options.keepAlive(), options.keepAliveTimeout(), options.tls());
         this.queryTimeout = queryTimeout;
         this.address = address;
-        this.timed = timed;
+        this.followUp = followUp;
         this.credentials = options.credentials();
     }
 
@@ -81,24 +94,16 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
      * unavailable peer does not abort the queries of the other peers.
      */
     static Mono<PeerStatus> query(ClientOptions options, Duration queryTimeout, ClientLoop loop, Address address) {
-        return query(options, queryTimeout, loop, address, null);
+        return query(options, queryTimeout, loop, address, (link, status, done) -> done.run());
     }
 
-    /** Queries one peer's status and, if the peer serves, passes on its round-trip times before the result. */
-    static Mono<PeerStatus> time(ClientOptions options, ClientLoop loop, Address address, Consumer<RoundTrips> timed) {
-        return query(options, options.connectTimeout(), loop, address, timed);
-    }
-
-    private static Mono<PeerStatus> query(
-            ClientOptions options,
-            Duration queryTimeout,
-            ClientLoop loop,
-            Address address,
-            @Nullable Consumer<RoundTrips> timed) {
+    /** Like {@link #query(ClientOptions, Duration, ClientLoop, Address)}, with a follow-up that precedes the result. */
+    static Mono<PeerStatus> query(
+            ClientOptions options, Duration queryTimeout, ClientLoop loop, Address address, FollowUp followUp) {
         return new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super PeerStatus> actual) {
-                StatusRequest request = new StatusRequest(options, queryTimeout, loop, address, timed, actual);
+                StatusRequest request = new StatusRequest(options, queryTimeout, loop, address, followUp, actual);
                 actual.onSubscribe(request);
                 loop.execute(request::begin);
             }
@@ -109,10 +114,16 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
         if (isCancelled()) {
             return;
         }
-        loop.onLinkageError(linkageError -> failed(ClientClosedException.of(linkageError)));
-        timeout = loop.after(
-                queryTimeout, () -> failed(new NotReachableException(address + " did not answer in time", null)));
+        loop.onLinkageError(onLinkageError);
+        timeout = loop.after(queryTimeout, this::timedOut);
         connect();
+    }
+
+    private void timedOut() {
+        if (loggingIn) {
+            followUp.onLoginUndecided();
+        }
+        failed(new NotReachableException(address + " did not answer in time", null));
     }
 
     private void connect() {
@@ -127,7 +138,8 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
 
     /** Sends the credentials from index {@code next} on, and then the status request. */
     private void query(Link connected, int next) {
-        if (next < credentials.size()) {
+        loggingIn = next < credentials.size();
+        if (loggingIn) {
             credentialRead.update(credentials
                     .get(next)
                     .read(
@@ -155,6 +167,10 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
 
         @Override
         public void onRefused(ServerReply.Refused refused, int index) {
+            if (refused.code().next() == ErrorCode.Next.RETRY_ELSEWHERE
+                    || refused.code().next() == ErrorCode.Next.RETRY_LATER) {
+                followUp.onLoginUndecided();
+            }
             failed(ErrorResponses.exceptionOf(refused, 0));
         }
 
@@ -186,17 +202,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
 
     @Override
     public void onReply(ServerReply.Status status, int attempt) {
-        Consumer<RoundTrips> wanted = timed;
-        if (wanted == null || link == null || !status.serving()) {
-            answered(status);
-            return;
-        }
-        RoundTrips.measure(loop, link, trips -> {
-            if (trips != null) {
-                wanted.accept(trips);
-            }
-            answered(status);
-        });
+        followUp.onStatus(Objects.requireNonNull(link), status, () -> answered(status));
     }
 
     private void answered(ServerReply.Status status) {
@@ -233,6 +239,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     }
 
     private void stop() {
+        loop.removeLinkageListener(onLinkageError);
         credentialRead.dispose();
         if (timeout != null) {
             timeout.dispose();

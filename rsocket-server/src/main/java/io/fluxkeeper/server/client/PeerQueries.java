@@ -135,7 +135,8 @@ final class PeerQueries {
         return new ServerReply.Members(
                 members.zxid(),
                 null,
-                List.of(new ServerReply.Member(sole.peer(), address, sole.wanted(), sole.votes())));
+                List.of(new ServerReply.Member(sole.peer(), address, sole.wanted(), sole.votes())),
+                members.ensemble());
     }
 
     /** Fills in the connection count, which the replica does not know. */
@@ -153,7 +154,8 @@ final class PeerQueries {
                 status.watches(),
                 status.znodes(),
                 status.version(),
-                status.note());
+                status.note(),
+                status.ensemble());
     }
 
     /**

@@ -490,6 +490,7 @@ public sealed interface ServerReply {
      * @param leader null if no leader is known
      * @param serving whether this peer accepts requests
      * @param note a message for the operator, or null
+     * @param ensemble the ensemble's id in hexadecimal; null if the peer belongs to no ensemble yet, or is older than 0.7
      */
     record Status(
             Zxid zxid,
@@ -504,8 +505,40 @@ public sealed interface ServerReply {
             int watches,
             long znodes,
             String version,
-            @Nullable String note)
-            implements ServerReply, Brief {}
+            @Nullable String note,
+            @Nullable String ensemble)
+            implements ServerReply, Brief {
+        public Status(
+                Zxid zxid,
+                PeerId peer,
+                String role,
+                long epoch,
+                @Nullable PeerId leader,
+                boolean serving,
+                Zxid lastLogged,
+                int sessions,
+                int connections,
+                int watches,
+                long znodes,
+                String version,
+                @Nullable String note) {
+            this(
+                    zxid,
+                    peer,
+                    role,
+                    epoch,
+                    leader,
+                    serving,
+                    lastLogged,
+                    sessions,
+                    connections,
+                    watches,
+                    znodes,
+                    version,
+                    note,
+                    null);
+        }
+    }
 
     /**
      * The settings of the ensemble.
@@ -522,8 +555,17 @@ public sealed interface ServerReply {
      * @param version the version of the znode that stores the member list; pass it to update the list conditionally.
      *     Null if that znode does not exist, in which case {@code --ensemble} defines the members
      * @param members the members, sorted by id
+     * @param ensemble as in {@link Status}
      */
-    record Members(Zxid zxid, @Nullable Integer version, List<Member> members) implements ServerReply, Brief {}
+    record Members(
+            Zxid zxid,
+            @Nullable Integer version,
+            List<Member> members,
+            @Nullable String ensemble) implements ServerReply, Brief {
+        public Members(Zxid zxid, @Nullable Integer version, List<Member> members) {
+            this(zxid, version, members, null);
+        }
+    }
 
     /**
      * One member of the ensemble.

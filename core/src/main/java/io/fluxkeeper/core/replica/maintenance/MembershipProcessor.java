@@ -352,7 +352,11 @@ public final class MembershipProcessor implements ReplicaProcessor {
             listed.add(new ServerReply.Member(peer, clientAddress, desiredRole, votes));
         }
         Znode znode = context.state.tree().get(MemberList.PATH);
-        return new ServerReply.Members(context.state.applied(), znode == null ? null : znode.version(), listed);
+        return new ServerReply.Members(
+                context.state.applied(),
+                znode == null ? null : znode.version(),
+                listed,
+                context.broadcast.ensembleId());
     }
 
     /** Counts the peers by role. A follower that is joining, or has lost its data, is neither voter nor observer. */

@@ -8,10 +8,13 @@ import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
+import io.fluxkeeper.client.session.EnsemblePin;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,6 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * A blocking wrapper around the client, which connects on first use. Not thread-safe.
@@ -60,6 +64,11 @@ final class BlockingClient implements AutoCloseable {
     private static final Duration CLOSE_WAIT_AFTER_TIMEOUT = Duration.ofMillis(200);
 
     private static final long NEVER = Long.MAX_VALUE;
+
+    /** The limit on warnings that wait to be printed, which is reached only if nothing reads the standard error. */
+    private static final int WARNINGS_MAX = 16;
+
+    private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
     private final Supplier<FluxkeeperClientBuilder> allPeersBuilder;
 
@@ -113,9 +122,12 @@ final class BlockingClient implements AutoCloseable {
         this.console = console;
         this.tls = tls;
         this.addCredentials = builder -> credentials.forEach(builder::authenticate);
+        EnsemblePin pin = new EnsemblePin(this::warnSoon);
         this.allPeersBuilder = () -> {
-            FluxkeeperClientBuilder all =
-                    FluxkeeperClient.builder().addresses(addresses).requestTimeout(timeout);
+            FluxkeeperClientBuilder all = FluxkeeperClient.builder()
+                    .addresses(addresses)
+                    .requestTimeout(timeout)
+                    .pin(pin);
             tls.accept(all);
             addCredentials.accept(all);
             return all;
@@ -135,6 +147,20 @@ final class BlockingClient implements AutoCloseable {
 
         this.withoutSession = builder.withoutSession().connect();
         this.statuses = builder.statusOfAllPeers(timeout).collectList();
+    }
+
+    /** Printing can block, so it must not run on the client's event loop. */
+    private void warnSoon(String warning) {
+        if (warnings.size() < WARNINGS_MAX) {
+            warnings.add(warning);
+            Schedulers.boundedElastic().schedule(this::printWarnings);
+        }
+    }
+
+    private synchronized void printWarnings() {
+        for (String warning = warnings.poll(); warning != null; warning = warnings.poll()) {
+            console.printError("warning: " + warning);
+        }
     }
 
     private static String formatAddresses(String... addresses) {
@@ -435,6 +461,7 @@ final class BlockingClient implements AutoCloseable {
      */
     @Override
     public void close() {
+        printWarnings();
         FluxkeeperClient known = client;
         if (known == null) {
             return;

@@ -6,7 +6,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,8 +45,22 @@ final class StatusCommand extends ServiceCommand {
             peers.forEach(peer -> rows.add(row(peer, newest)));
             OutputFormat.table(rows).forEach(environment().console().out()::println);
         }
+        warnOfSeveralEnsembles(peers);
         warnOfSeveralLeaders(peers);
         return peers.stream().anyMatch(StatusCommand::serves) ? Cli.OK : Cli.NOT_REACHABLE;
+    }
+
+    private void warnOfSeveralEnsembles(List<PeerStatus> peers) {
+        Map<String, List<String>> byEnsemble = new TreeMap<>();
+        for (PeerStatus peer : peers) {
+            String ensemble = peer.status() == null ? null : peer.status().ensemble();
+            if (ensemble != null) {
+                byEnsemble.computeIfAbsent(ensemble, id -> new ArrayList<>()).add(peer.address());
+            }
+        }
+        if (byEnsemble.size() > 1) {
+            environment().console().printError("warning: these addresses lead to different ensembles: " + byEnsemble);
+        }
     }
 
     /**

@@ -833,6 +833,21 @@ class CommandsIT {
     }
 
     @Test
+    void shellWarnsIfItsNextSessionIsInAnotherEnsemble() {
+        Queue<ServerReply> replies = new ConcurrentLinkedQueue<>(
+                List.of(ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"), new ServerReply.Deleted(AT)));
+        peer.inEnsemble("a1").on(ClientRequest.Delete.class, request -> {
+            peer.inEnsemble("b2");
+            return replies.remove();
+        });
+
+        CliResult run = CliResult.withInput("delete /a\ndelete /a\n", atPeer("shell"));
+
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.err()).contains("warning: continuing with ensemble b2", "no peer of ensemble a1");
+    }
+
+    @Test
     void shellReopensItsSessionEvenIfTheNextCommandIsARead() {
         createAnswers("/me");
         getAnswers("x".getBytes(StandardCharsets.UTF_8));

@@ -23,4 +23,15 @@ class StatusCommandIT {
             assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         }
     }
+
+    @Test
+    void statusWarnsOfAddressesThatLeadToDifferentEnsembles() {
+        try (StubPeer one = new StubPeer().inEnsemble("a1");
+                StubPeer other = new StubPeer().inEnsemble("b2")) {
+            CliResult run = CliResult.of("-c", one.address() + "," + other.address(), "status");
+
+            assertThat(run.err()).contains("different ensembles", "a1=[" + one.address(), "b2=[" + other.address());
+            assertThat(run.code()).isZero();
+        }
+    }
 }

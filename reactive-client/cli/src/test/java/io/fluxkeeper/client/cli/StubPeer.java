@@ -87,6 +87,17 @@ final class StubPeer implements AutoCloseable {
         return this;
     }
 
+    /** Reports this ensemble id from now on. */
+    StubPeer inEnsemble(String id) {
+        Zxid zxid = Zxid.of(1, 1);
+        PeerId self = new PeerId(1);
+        on(ClientRequest.ListMembers.class, request -> new ServerReply.Members(zxid, null, List.of(), id));
+        return on(
+                ClientRequest.EnsembleStatus.class,
+                request -> new ServerReply.Status(
+                        zxid, self, "LEADING", 1, self, true, zxid, 0, 0, 0, 0, "0.7", null, id));
+    }
+
     /** Never responds to requests of this type. */
     StubPeer silentTo(Class<? extends ClientRequest> type) {
         answers.remove(type);

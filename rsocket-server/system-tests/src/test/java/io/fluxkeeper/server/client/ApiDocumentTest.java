@@ -306,7 +306,7 @@ class ApiDocumentTest {
                 .replaceAll("<node>|<next>", "/x")
                 .replace("\"<password>\"", "\"AAAA\"")
                 .replace("\"path\": \"<*>\"", "\"path\": \"/x\"")
-                .replaceAll("\"(message|version|role|address)\": \"<\\*>\"", "\"$1\": \"x\"")
+                .replaceAll("\"(message|version|role|address|ensemble)\": \"<\\*>\"", "\"$1\": \"x\"")
                 .replaceAll("\"<(\\w+|\\*)>\"", "3");
         byte[] bytes = json.getBytes(UTF_8);
         return JSON.readReply(type, bytes, 0, bytes.length);
