@@ -360,7 +360,8 @@ final class Simulation {
             trace.event("phase", 6, () -> "clients of a service come that was emptied, or restored from a copy");
             survivors.comeFrom(otherHistory());
         }
-        if (hasLargeValues()) {
+        // The flipped bits stay in the journals, and the restarts of UnsafeRecoveries need sound disks.
+        if (hasLargeValues() && !acceptedLoss.isAtWork()) {
             trace.event("phase", 8, () -> "values are damaged at several peers at once");
             corruption.run();
             runUntilDone("after damage at several peers", List.of());

@@ -43,9 +43,9 @@ final class StalledLinks {
     /** Runs the idle period, in which clients only open sessions and send heartbeats. */
     void runIdle() {
         idle = enabled;
-        if (enabled) {
-            simulation.restoreMembers(); // the operators rest while the ensemble is idle, so they first let all peers
-            // join
+        if (enabled) { // the operators rest while the ensemble is idle, so they first let all peers join
+            simulation.restoreMembers();
+            simulation.operator().upgradeRejectedPeers();
         }
         for (int round = 0; enabled && round < IDLE_ROUNDS; round++) {
             PeerId leader = awaitLeader();

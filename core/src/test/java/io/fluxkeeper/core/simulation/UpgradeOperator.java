@@ -103,8 +103,18 @@ final class UpgradeOperator {
         if (simulation.allowsChanges() && random.nextInt(simulation.scenarios().areMixed() ? 15 : 40) == 0) {
             replaceOne();
         }
+        if (!simulation.allowsChanges()) {
+            upgradeRejectedPeers();
+        }
         if (simulation.tick() - askedAtTick >= PATIENCE_TICKS && random.nextInt(5) == 0) {
             ask();
+        }
+    }
+
+    /** The first release cannot join after the raise or a restore, and the other peers ask for its upgrade. */
+    void upgradeRejectedPeers() {
+        if (raised || simulation.has(Scenario.RESTORES)) {
+            end();
         }
     }
 
