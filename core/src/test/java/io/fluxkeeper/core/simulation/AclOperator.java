@@ -71,7 +71,9 @@ final class AclOperator {
     }
 
     void tick() {
-        if (!atWork || !simulation.operator().isRaised()) {
+        if (!atWork
+                || !simulation.operator().isRaised()
+                || simulation.acceptedLoss().isParted()) {
             return;
         }
         if (!simulation.isHealing() && random.nextInt(6) == 0) {
@@ -167,6 +169,9 @@ final class AclOperator {
     }
 
     private void answered(Asked asked, ServerReply reply) {
+        if (simulation.acceptedLoss().isParted()) {
+            return; // like the clients, the guests stop where the model does
+        }
         simulation.trace().event("guest", reply.zxid().value(), () -> asked.who + " " + asked.request + " -> " + reply);
         ErrorCode refused = reply instanceof Refused why ? why.code() : null;
         if (refused != null && (refused.next() != ErrorCode.Next.NOT_APPLIED || refused == ErrorCode.TREE_FULL)) {

@@ -96,7 +96,7 @@ final class UpgradeOperator {
 
     /** Runs one tick, in any phase. */
     void tick() {
-        if (!atWork) {
+        if (!atWork || simulation.acceptedLoss().isParted()) {
             return;
         }
         // In a mixed run, the operators who need the new version must have time left.
@@ -183,6 +183,9 @@ final class UpgradeOperator {
     }
 
     private void replied(Asked asked, ServerReply reply) {
+        if (simulation.acceptedLoss().isParted()) {
+            return; // like the clients, this operator stops where the model does
+        }
         if (asked.number == lastAsked) {
             askedAtTick = -PATIENCE_TICKS;
         }
