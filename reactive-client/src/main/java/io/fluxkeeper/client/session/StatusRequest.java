@@ -48,7 +48,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
 
     private final List<Credential> credentials;
     private final Disposable.Swap credentialRead = Disposables.swap();
-    private final Consumer<LinkageError> onLinkageError = error -> failed(ClientClosedException.of(error));
+    private final Consumer<LinkageError> onLinkageError = this::broken;
 
     /**
      * Whether to send the credentials before the status request. The first attempt is anonymous, because an unhealthy
@@ -117,6 +117,10 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
         loop.onLinkageError(onLinkageError);
         timeout = loop.after(queryTimeout, this::timedOut);
         connect();
+    }
+
+    private void broken(LinkageError error) {
+        failed(ClientClosedException.of(error));
     }
 
     private void timedOut() {
