@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** Several peers have damaged disks at once, and repair each other. */
 @Timeout(300)
@@ -360,11 +362,14 @@ class RepairIT {
         FluxkeeperClient client = connect(peer.clientAddress);
         try {
             client.raw().sync().block(PATIENCE);
-            for (int i = first; i < ROWS; i++) {
-                assertThat(client.raw().get("/n-" + i).block(PATIENCE).data())
-                        .asString(ISO_8859_1)
-                        .isEqualTo(row(i));
-            }
+            List<String> rows = Flux.range(first, ROWS - first)
+                    .flatMapSequential(i -> client.raw().get("/n-" + i))
+                    .map(read -> new String(read.data(), ISO_8859_1))
+                    .collectList()
+                    .block(PATIENCE);
+            assertThat(rows)
+                    .isEqualTo(
+                            IntStream.range(first, ROWS).mapToObj(RepairIT::row).toList());
         } finally {
             client.close().block(PATIENCE);
         }
@@ -431,10 +436,17 @@ class RepairIT {
     }
 
     private static void assertHasAll(ServerProcess peer) {
-        for (int i = 0; i < ZNODES; i++) {
-            assertThat(Arrays.equals(read(i, peer), value(i)))
-                    .as("/n-%d at peer %d", i, peer.id)
-                    .isTrue();
+        FluxkeeperClient client = connect(peer.clientAddress);
+        try {
+            client.raw().sync().block(PATIENCE);
+            for (int i = 0; i < ZNODES; i++) {
+                byte[] data = client.raw().get("/n-" + i).block(PATIENCE).data();
+                assertThat(Arrays.equals(data, value(i)))
+                        .as("/n-%d at peer %d", i, peer.id)
+                        .isTrue();
+            }
+        } finally {
+            client.close().block(PATIENCE);
         }
     }
 
