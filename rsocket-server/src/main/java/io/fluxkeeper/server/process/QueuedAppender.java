@@ -12,7 +12,6 @@ import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Stands in front of an appender of any Logback configuration, so that only the audit log's thread ever waits for it. */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
@@ -55,7 +54,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     private static void wrapAll(LoggerContext context, StandardStreams streams) {
-        Map<Appender<ILoggingEvent>, QueuedAppender> wrappers = new IdentityHashMap<>();
+        IdentityHashMap<Appender<ILoggingEvent>, QueuedAppender> wrappers = new IdentityHashMap<>();
         for (Logger logger : context.getLoggerList()) {
             List<Appender<ILoggingEvent>> appenders = new ArrayList<>();
             logger.iteratorForAppenders().forEachRemaining(appenders::add);

@@ -11,7 +11,6 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,7 +137,7 @@ class DeposedLeaderTest {
         return peers.get(NAMES.indexOf(name));
     }
 
-    private SortedSet<PeerId> ids(String names) {
+    private TreeSet<PeerId> ids(String names) {
         return new TreeSet<>(
                 names.chars().mapToObj(name -> peer((char) name).id()).toList());
     }

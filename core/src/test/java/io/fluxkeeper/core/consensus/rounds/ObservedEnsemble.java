@@ -10,8 +10,8 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.paxos.PaxosCluster;
 import io.fluxkeeper.core.consensus.zab.ZabCluster;
-import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,7 +61,7 @@ final class ObservedEnsemble {
                 .toList();
     }
 
-    static boolean hasCommitted(BroadcastHost host, Collection<PeerId> voters) {
+    static boolean hasCommitted(BroadcastHost host, Set<PeerId> voters) {
         JointConfig known = host.disk().memory().members();
         return known != null
                 && known.proposed().isEmpty()
