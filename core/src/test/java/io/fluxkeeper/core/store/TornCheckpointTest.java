@@ -1,8 +1,10 @@
 package io.fluxkeeper.core.store;
 
 import static io.fluxkeeper.core.store.StateFile.BLOCK_BYTES;
+import static io.fluxkeeper.core.store.StateStoreContract.delta;
 import static io.fluxkeeper.core.store.StateStoreContract.fill;
 import static io.fluxkeeper.core.store.StateStoreContract.meta;
+import static io.fluxkeeper.core.store.StateStoreContract.put;
 import static io.fluxkeeper.core.store.StateStoreContract.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -61,6 +63,27 @@ class TornCheckpointTest {
         files.zero(name, block * BLOCK_BYTES, (block + 1) * BLOCK_BYTES);
 
         assertThatThrownBy(() -> assertOpensAt(2)).isInstanceOf(DamagedStateException.class);
+    }
+
+    /** A torn chunk can stay at the end of a large file, because MVStore does not truncate less than a hundredth of it. */
+    @Test
+    void aTornChunkIsNotTakenForTheLaterOneWithItsId() throws IOException {
+        commit(1, ROWS);
+        byte[] before = files.bytes(name);
+        commitSession(2, "x".repeat(3 * BLOCK_BYTES));
+        tearSince(before);
+        byte[] torn = files.bytes(name);
+        restore(before);
+        commitSession(2, "whole");
+        commit(3, 1);
+        try (FileSystemPort.OpenFile file = files.open(name)) {
+            file.write(file.size(), ByteBuffer.wrap(torn, before.length, torn.length - before.length));
+        }
+
+        try (StateStore store = stores.open(name)) {
+            assertThat(store.meta()).isEqualTo(meta(300));
+            assertThat(rows(store)).hasSize(ROWS + 1).endsWith("SESSIONS 1=whole");
+        }
     }
 
     /** The new chunk has the id and the position of the damaged one, which the header named. */
@@ -143,6 +166,13 @@ class TornCheckpointTest {
     private void cutPowerInCommit(int round, int fsync, int seed) throws IOException {
         failCommit(round, fsync);
         files.crash(new SplittableRandom(seed));
+    }
+
+    private void commitSession(int round, String value) throws IOException {
+        try (StateStore store = stores.open(name)) {
+            store.stage(delta(100L * round, put(StateTable.SESSIONS, "1", value)));
+            store.commit();
+        }
     }
 
     private void tearSince(byte[] before) throws IOException {
