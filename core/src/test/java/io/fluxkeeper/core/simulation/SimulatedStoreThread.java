@@ -98,6 +98,15 @@ final class SimulatedStoreThread implements StoreHost {
     private void onWorker(SimulatedPeer.Action work) throws IOException {
         peer.disk().states().synced();
         work.run();
+        if (store().isRewriting()) {
+            // A real file takes many steps to copy, so further changes arrive before the last one.
+            wakeIn(random.nextInt(3 * Simulation.TICK));
+        } else {
+            runDueWork();
+        }
+    }
+
+    private void runDueWork() throws IOException {
         long waitNanos;
         try {
             waitNanos = worker.runDueWork();
@@ -114,7 +123,8 @@ final class SimulatedStoreThread implements StoreHost {
             peer.later(delay, () -> {
                 if (wakeAt == at) {
                     wakeAt = Long.MAX_VALUE;
-                    onWorker(() -> {});
+                    peer.disk().states().synced();
+                    runDueWork();
                 }
             });
         }
