@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,12 @@ public final class EnsemblePin {
      */
     record Verdict(Match match, boolean byId, Identity theirs, ServerReply.Status status) {}
 
+    /**
+     * An entry that does not say where to reach its member, which picks a free port or listens on all interfaces. A single
+     * peer of the latter kind lists itself as {@code 127.0.0.1:0:PORT}.
+     */
+    private static final Pattern PLACEHOLDER = Pattern.compile(".*:0|(0\\.0\\.0\\.0|\\[::]|127\\.0\\.0\\.1:0):.*");
+
     private final Consumer<String> warnings;
     private volatile Identity pinned = Identity.NONE;
     private volatile long lastContactNanos;
@@ -122,7 +129,7 @@ public final class EnsemblePin {
     /** The client addresses of the members, as they advertise them. */
     List<Address> memberAddresses() {
         return pinned.members.values().stream()
-                .filter(member -> !member.endsWith(":0")) // a peer that picks a free port
+                .filter(member -> !PLACEHOLDER.matcher(member).matches())
                 .sorted()
                 .map(PeerDiscovery::clientAddress)
                 .toList();
