@@ -10,6 +10,7 @@ import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -67,6 +68,37 @@ class OlderEnsembleIT {
         stranger.expect(ClientRequest.BeginReadOnly.class).reply(new ServerReply.Synced(zxid(9)));
         stranger.expect(ClientRequest.EnsembleStatus.class).reply(status(2, zxid(9)));
         third.expect(ClientRequest.BeginReadOnly.class);
+    }
+
+    @Test
+    void aPeerWithoutAQuorumAnswersStatusCallsAndNoOthers() {
+        try (ClientFixture alone = new ClientFixture(1)) {
+            TestServer peer = alone.server;
+            peer.listMembers("a:1:2", "b:1:2", "c:1:2");
+            CompletableFuture<FluxkeeperClient> connecting =
+                    call(alone.builder().givenAddressesOnly().withoutSession().connect());
+            peer.expect(ClientRequest.EnsembleStatus.class).reply(status(1, zxid(1)));
+            FluxkeeperClient client = get(connecting);
+            readAt(peer, client);
+            ServerReply.Status looking = new ServerReply.Status(
+                    zxid(9), new PeerId(1), "LOOKING", 1, null, false, zxid(9), 0, 1, 0, 4, "0", null);
+
+            alone.dropAndReconnect();
+            CompletableFuture<Znode> read = call(client.at("/a").get());
+            for (int poll = 0; poll < 3; poll++) {
+                CompletableFuture<ServerReply.Status> polled =
+                        call(client.admin().status());
+                if (poll > 0) {
+                    alone.timer.fire(ClientFixture.RETRY_MIN); // the backoff has grown, but the call shortens it
+                }
+                peer.expect(ClientRequest.EnsembleStatus.class).reply(looking);
+                assertThat(get(polled)).isEqualTo(looking);
+            }
+
+            peer.expectNothing();
+            assertThat(read).isNotDone();
+            assertThat(client.lastSeen()).isEqualTo(zxid(1));
+        }
     }
 
     private static void readAt(TestServer peer, FluxkeeperClient client) {

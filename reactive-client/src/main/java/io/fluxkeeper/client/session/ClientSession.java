@@ -518,6 +518,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             operation.precedingWatch = watches.lastNumber();
             try {
                 operation.accepted();
+                if (link == null && operation.route.equals(Routes.ENSEMBLE_STATUS)) {
+                    attacher.hurry();
+                }
             } catch (LinkageError linkageError) {
                 broken(linkageError);
                 operation.fail(terminationError());
@@ -541,6 +544,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public boolean needsServingPeer() {
         return !readOnly && !watches.isEmpty();
+    }
+
+    @Override
+    public void onUnidentified(ServerReply.Status status) {
+        reads.answerStatusCalls(status);
     }
 
     boolean isTerminated() {

@@ -10,6 +10,8 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -62,6 +64,19 @@ final class PendingReads {
         inFlight.forEach(action);
         waiting.forEach(action);
         later.forEach(action);
+    }
+
+    /** Answers the waiting status calls. The peer may belong to another ensemble, so its zxid does not count as seen. */
+    @SuppressWarnings("unchecked") // the route determines the type of the response
+    void answerStatusCalls(ServerReply.Status status) {
+        List<Read<ServerReply.Status>> calls = new ArrayList<>();
+        waiting.forEach(call -> {
+            if (call.route.equals(Routes.ENSEMBLE_STATUS)) {
+                calls.add((Read<ServerReply.Status>) call);
+            }
+        });
+        calls.forEach(Read::abandon); // first, because a subscriber may make or cancel calls
+        calls.forEach(call -> call.succeed(status));
     }
 
     /** Fails all pending reads. */

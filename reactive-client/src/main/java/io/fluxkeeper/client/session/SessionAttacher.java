@@ -73,6 +73,9 @@ final class SessionAttacher {
          */
         void onAttached(Link link, ServerReply.@Nullable SessionOpened opened, long sentNanos);
 
+        /** Called when a client that needs no serving peer has passed over one that it cannot identify. */
+        void onUnidentified(ServerReply.Status status);
+
         /**
          * Called when a peer has rejected the request to open or reattach the session.
          *
@@ -99,6 +102,7 @@ final class SessionAttacher {
     private final NameLookup names;
     private final EnsembleGuard guard;
     private final Duration peerTimeout;
+    private final Duration retryDelayMin;
     private final Backoff backoff;
     private final Listener listener;
 
@@ -108,6 +112,12 @@ final class SessionAttacher {
     private @Nullable Attempt attempt;
     private @Nullable Disposable wait;
     private final Disposable.Swap lookup = Disposables.swap();
+
+    /** Whether the current round has passed over a peer that can only be asked for its status. */
+    private boolean metUnidentified;
+
+    /** Whether {@link #wait} is the backoff after such a round. */
+    private boolean mayHurry;
 
     /** Number of peers that have failed since the last successful response. */
     private int failures;
@@ -142,11 +152,13 @@ final class SessionAttacher {
         this.guard = guard;
         this.peerTimeout = options.connectTimeout();
         this.credentials = options.credentials();
+        this.retryDelayMin = options.retryDelayMin();
         this.backoff = backoff;
         this.listener = listener;
     }
 
     void start() {
+        mayHurry = false;
         names.refresh(lookup, this::search);
     }
 
@@ -160,6 +172,14 @@ final class SessionAttacher {
     void startAfter(Duration pause, Throwable why) {
         lastFailure = why;
         wait = loop.after(pause, this::start);
+    }
+
+    /** Shortens the backoff for a status call, if the last round met a peer that can answer it. */
+    void hurry() {
+        if (mayHurry) {
+            stop();
+            wait = loop.after(retryDelayMin, this::start);
+        }
     }
 
     /** Tries the next peer after one has failed. */
@@ -183,6 +203,8 @@ final class SessionAttacher {
         }
         if (failures % addresses.size() == 0) {
             wait = loop.after(backoff.next(), this::start);
+            mayHurry = metUnidentified;
+            metUnidentified = false;
             publishRefusal(roundRefusal);
             roundRefusal = null;
             ServerReply.Refused rejection = authFailure;
@@ -243,6 +265,7 @@ final class SessionAttacher {
     }
 
     void stop() {
+        mayHurry = false;
         lookup.update(Disposables.disposed());
         if (wait != null) {
             wait.dispose();
@@ -387,7 +410,16 @@ final class SessionAttacher {
             } else if (guard.accept(verdict)) {
                 then.accept(verdict);
             } else {
-                believe(notServing(verdict.status()));
+                passOver(verdict.status());
+            }
+        }
+
+        private void passOver(ServerReply.Status status) {
+            boolean reports = listener.openRequest() == null && !listener.needsServingPeer();
+            metUnidentified |= reports;
+            believe(notServing(status));
+            if (reports) {
+                listener.onUnidentified(status);
             }
         }
 
@@ -492,6 +524,7 @@ final class SessionAttacher {
                 authFailure = null;
                 roundRefusal = null;
                 refusal = null;
+                metUnidentified = false;
                 stop();
                 listener.onAttached(attached, opened, sentNanos);
             }
