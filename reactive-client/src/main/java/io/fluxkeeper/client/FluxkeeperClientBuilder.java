@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -439,12 +440,13 @@ public final class FluxkeeperClientBuilder {
     /**
      * Lists the peers behind the addresses, for tools that contact each with {@link #peer}. Not part of the API.
      *
+     * @param leftOut is told of each address of a name that does not answer while another does; must not block
      * @hidden
      */
-    public Flux<Address> peers(Duration timeout) {
+    public Flux<Address> peers(Duration timeout, Consumer<PeerStatus> leftOut) {
         ClientOptions options = options();
         Timer clock = timer;
-        return Flux.defer(() -> new PeerListing(options, timeout, ClientLoop.next(clock)).addresses());
+        return Flux.defer(() -> new PeerListing(options, timeout, ClientLoop.next(clock)).addresses(leftOut));
     }
 
     /**

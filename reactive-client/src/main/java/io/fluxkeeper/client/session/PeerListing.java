@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.session;
 
 import io.fluxkeeper.client.ClientOptions;
+import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
@@ -11,10 +12,12 @@ import io.fluxkeeper.link.HostResolver;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -27,7 +30,24 @@ public final class PeerListing {
      */
     private static final Duration FAMILY_HEAD_START = Duration.ofMillis(250);
 
-    private record Answer(Address address, PeerStatus peer) {}
+    private record Identity(@Nullable String ensemble, PeerId peer) {}
+
+    private record Answer(Address address, PeerStatus peer) {
+        @Nullable Identity identity() {
+            ServerReply.Status status = peer.status();
+            return status == null ? null : new Identity(status.ensemble(), status.peer());
+        }
+
+        /** A refusal is an answer too. */
+        boolean isSilent() {
+            return peer.failure() instanceof NotReachableException;
+        }
+
+        Answer underItsName() {
+            Address name = new Address(address.host(), address.port(), address.ips(), false);
+            return new Answer(name, new PeerStatus(name.toString(), peer.status(), peer.failure()));
+        }
+    }
 
     private final ClientOptions options;
     private final Duration timeout;
@@ -42,15 +62,34 @@ public final class PeerListing {
         this.sinceNanos = loop.nanos();
     }
 
-    /** Emits an address for each peer. Contacts peers only if a name has several, and addresses of both IP families. */
-    public Flux<Address> addresses() {
+    /**
+     * Emits an address for each peer. Contacts peers only if a name has several addresses. Once one of these has answered,
+     * the others have the connect timeout to do so. Those that do not are left out, since they need not be peers at all.
+     *
+     * @param leftOut is told of each such address; runs on an event loop
+     */
+    public Flux<Address> addresses(Consumer<PeerStatus> leftOut) {
         return Flux.fromIterable(options.addresses())
                 .flatMapSequential(
                         given -> NameLookup.ipsOf(given, loop, timeout)
-                                .flatMapMany(ips -> needsMerging(given, ips)
-                                        ? merged(given, ips).map(Answer::address)
+                                .flatMapMany(ips -> given.peersAt(ips).size() > 1
+                                        ? merged(given, ips, options.connectTimeout())
+                                                .flatMapIterable(answers -> withoutSilent(answers, leftOut))
                                         : Flux.fromIterable(given.peersAt(ips))),
                         Integer.MAX_VALUE);
+    }
+
+    private static List<Address> withoutSilent(List<Answer> answers, Consumer<PeerStatus> leftOut) {
+        boolean allSilent = answers.stream().allMatch(Answer::isSilent);
+        List<Address> kept = new ArrayList<>();
+        for (Answer answer : answers) {
+            if (allSilent || !answer.isSilent()) {
+                kept.add(answer.address());
+            } else {
+                leftOut.accept(answer.peer());
+            }
+        }
+        return kept;
     }
 
     /** Queries all peers in parallel, and emits the results in order. */
@@ -58,17 +97,11 @@ public final class PeerListing {
         return Flux.fromIterable(options.addresses())
                 .flatMapSequential(
                         given -> NameLookup.ipsOf(given, loop, timeout)
-                                .flatMapMany(ips -> needsMerging(given, ips)
-                                        ? merged(given, ips)
-                                        : Flux.fromIterable(given.peersAt(ips))
-                                                .flatMapSequential(this::query, Integer.MAX_VALUE)),
+                                .flatMapMany(ips -> given.peersAt(ips).size() > 1
+                                        ? merged(given, ips, timeout).flatMapMany(Flux::fromIterable)
+                                        : query(given.peersAt(ips).get(0)).flux()),
                         Integer.MAX_VALUE)
                 .map(Answer::peer);
-    }
-
-    /** Only the peers can tell which IPv4 and IPv6 addresses belong together. */
-    private static boolean needsMerging(Address given, List<InetAddress> ips) {
-        return given.peersAt(ips).size() > 1 && !Address.ofFamily(ips, false).isEmpty();
     }
 
     private Mono<Answer> query(Address address) {
@@ -77,60 +110,83 @@ public final class PeerListing {
         return StatusRequest.query(options, left, loop, address).map(peer -> new Answer(address, peer));
     }
 
-    private Flux<Answer> merged(Address name, List<InetAddress> ips) {
-        Family first = new Family();
-        Family second = new Family();
+    /**
+     * Asks all addresses of a name, because only the peers can tell which of them belong together.
+     *
+     * @param patience how long an address may stay silent after another of its family has answered
+     */
+    private Mono<List<Answer>> merged(Address name, List<InetAddress> ips, Duration patience) {
+        Family first = new Family(patience);
+        Family second = new Family(patience);
         return Mono.zip(
                         first.query(name, Address.ofFamily(ips, true), second),
                         second.query(name, Address.ofFamily(ips, false), first))
-                .flatMapIterable(both -> merge(both.getT1(), both.getT2()));
+                .map(both -> merge(both.getT1(), both.getT2()))
+                .map(peers -> peers.size() == 1 ? List.of(peers.get(0).underItsName()) : peers);
     }
 
     /** The queries to the addresses of one IP family. */
     private final class Family {
         private final Sinks.Empty<Void> answered = Sinks.empty();
+        private final Duration patience;
+
+        Family(Duration patience) {
+            this.patience = patience;
+        }
 
         /** Emits the results in order, or none if the family stays silent while the other answers. */
         Mono<List<Answer>> query(Address name, List<InetAddress> ips, Family other) {
-            Mono<List<Answer>> silence = other.answered
-                    .asMono()
-                    .then(Mono.<List<Answer>>create(
-                            sink -> sink.onDispose(loop.after(FAMILY_HEAD_START, () -> sink.success(List.of())))))
-                    .takeUntilOther(answered.asMono());
+            Mono<List<Answer>> silence =
+                    other.afterFirstAnswer(FAMILY_HEAD_START, List.<Answer>of()).takeUntilOther(answered.asMono());
             Mono<List<Answer>> results = Flux.fromIterable(ips)
                     .flatMapSequential(
-                            ip -> PeerListing.this
-                                    .query(new Address(name.host(), name.port(), List.of(ip), true))
-                                    .doOnNext(answer -> {
-                                        if (answer.peer().status() != null) {
-                                            answered.tryEmitEmpty();
-                                        }
-                                    }),
-                            Integer.MAX_VALUE)
+                            ip -> ask(new Address(name.host(), name.port(), List.of(ip), true)), Integer.MAX_VALUE)
                     .collectList();
             return Mono.firstWithValue(results, silence);
         }
+
+        private Mono<Answer> ask(Address address) {
+            Mono<Answer> result = PeerListing.this.query(address).doOnNext(answer -> {
+                if (answer.peer().status() != null) {
+                    answered.tryEmitEmpty();
+                }
+            });
+            PeerStatus late = new PeerStatus(
+                    address.toString(), null, new NotReachableException(address + " did not answer in time", null));
+            return Mono.firstWithValue(result, afterFirstAnswer(patience, new Answer(address, late)));
+        }
+
+        private <T> Mono<T> afterFirstAnswer(Duration delay, T value) {
+            return answered.asMono()
+                    .then(Mono.<T>create(sink -> sink.onDispose(loop.after(delay, () -> sink.success(value)))));
+        }
     }
 
-    /** Takes the family in which more peers answer, and adds the peers that answer only in the other. */
+    /** Takes the family in which more peers answer, and adds the peers that answer only in the other. Lists no peer twice. */
     private static List<Answer> merge(List<Answer> first, List<Answer> second) {
-        boolean swap = peersIn(second).size() > peersIn(first).size();
-        List<Answer> merged = new ArrayList<>(swap ? second : first);
-        Set<PeerId> listed = peersIn(merged);
+        boolean swap = peersIn(second) > peersIn(first);
+        List<Answer> merged = new ArrayList<>();
+        Set<Identity> listed = new HashSet<>();
+        for (Answer answer : swap ? second : first) {
+            Identity identity = answer.identity();
+            if (identity == null || listed.add(identity)) {
+                merged.add(answer);
+            }
+        }
         for (Answer answer : swap ? first : second) {
-            ServerReply.Status status = answer.peer().status();
-            if (status != null && !listed.contains(status.peer())) {
+            Identity identity = answer.identity();
+            if (identity != null && listed.add(identity)) {
                 merged.add(answer);
             }
         }
         return merged;
     }
 
-    private static Set<PeerId> peersIn(List<Answer> answers) {
+    private static long peersIn(List<Answer> answers) {
         return answers.stream()
-                .map(answer -> answer.peer().status())
+                .map(Answer::identity)
                 .filter(Objects::nonNull)
-                .map(ServerReply.Status::peer)
-                .collect(Collectors.toSet());
+                .distinct()
+                .count();
     }
 }

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +71,9 @@ final class BlockingClient implements AutoCloseable {
     private static final int WARNINGS_MAX = 16;
 
     private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+
+    /** The silent addresses that the current command has warned of. */
+    private final Set<String> leftOut = ConcurrentHashMap.newKeySet();
 
     private final Supplier<FluxkeeperClientBuilder> allPeersBuilder;
 
@@ -181,6 +186,7 @@ final class BlockingClient implements AutoCloseable {
 
     /** Resets the timeout for a new command. */
     void begin() {
+        leftOut.clear();
         deadlineNanos = NEVER;
         noticePrinted = false;
         unanswered = false;
@@ -261,7 +267,13 @@ final class BlockingClient implements AutoCloseable {
     }
 
     private List<Address> peers() throws InterruptedException {
-        return awaitEnd(allPeersBuilder.get().peers(timeout).collectList());
+        return awaitEnd(allPeersBuilder.get().peers(timeout, this::warnOfSilent).collectList());
+    }
+
+    private void warnOfSilent(PeerStatus silent) {
+        if (leftOut.add(silent.address())) {
+            warnSoon("leaving out an address that does not answer: " + StatusCommand.failure(silent));
+        }
     }
 
     /** Sends the request to one of the peers that {@link #statusOfAllPeers} lists, subject to the command's timeout. */

@@ -136,6 +136,42 @@ class SharedNameTest {
     }
 
     @Test
+    void aPeerWithTwoAddressesOfOneFamilyIsListedOnce() {
+        THREE.run(ensemble -> {
+            Routing routing = named(ensemble, "10.0.0.1", "10.0.1.1");
+            routing.route("10.0.1.1:7400", ensemble.hosts(), FIRST);
+            List<String> leftOut = new ArrayList<>();
+            assertThat(listing(ensemble, ofMillis(500))).containsExactly("peers:7400 1");
+            assertThat(askedByCommands(ensemble, leftOut)).containsExactly("peers:7400");
+
+            routing.name("peers", "10.0.0.1", "10.0.1.1", "10.0.0.2");
+            assertThat(listing(ensemble, ofMillis(500))).containsExactly("10.0.0.1:7400 1", "10.0.0.2:7400 2");
+            assertThat(askedByCommands(ensemble, leftOut)).containsExactly("10.0.0.1:7400", "10.0.0.2:7400");
+            assertThat(leftOut).isEmpty();
+        });
+    }
+
+    @Test
+    void commandsLeaveOutASilentAddressOnlyIfAnotherAnswers() {
+        THREE.run(ensemble -> {
+            Routing routing = named(ensemble, "10.0.0.0", "10.0.0.1");
+            List<String> leftOut = new ArrayList<>();
+            assertThat(askedByCommands(ensemble, leftOut)).containsExactly("10.0.0.1:7400");
+
+            routing.name("peers", "10.0.0.8", "10.0.0.9");
+            assertThat(askedByCommands(ensemble, leftOut)).containsExactly("10.0.0.8:7400", "10.0.0.9:7400");
+            assertThat(leftOut).containsExactly("10.0.0.0:7400");
+        });
+    }
+
+    private static List<String> askedByCommands(SimulatedEnsemble ensemble, List<String> leftOut) {
+        return ensemble.await(builder()
+                .peers(ofSeconds(10), silent -> leftOut.add(silent.address()))
+                .map(Object::toString)
+                .collectList());
+    }
+
+    @Test
     void eachPeerIsListedOnce() {
         THREE.run(ensemble -> {
             Routing routing = named(ensemble, "10.0.0.3", "10.0.0.1", "10.0.0.2");
