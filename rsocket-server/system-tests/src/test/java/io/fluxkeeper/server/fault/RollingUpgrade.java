@@ -66,9 +66,11 @@ class RollingUpgrade {
                 replace(ensemble, writers, peers.get(1), program, true);
                 replace(ensemble, writers, peers.get(2), program, false);
             }
-            raiseSemanticsVersion(ensemble);
-            writers.awaitProgress(WRITES_BETWEEN);
-            refusesToGoBack(ensemble, ensemble.peer(1), writers);
+            if (semanticsVersion(ensemble) < SemanticsVersion.known()) { // otherwise the release reads all formats
+                raiseSemanticsVersion(ensemble);
+                writers.awaitProgress(WRITES_BETWEEN);
+                refusesToGoBack(ensemble, ensemble.peer(1), writers);
+            }
             writers.stopAndCheck(ensemble);
             System.out.printf(
                     "rolling upgrade: consensus=%s writes=%d, client errors=0 trees equal=3%n",
@@ -129,6 +131,17 @@ class RollingUpgrade {
         List<ServerProcess> peers = new ArrayList<>(ensemble.peers);
         peers.sort(Comparator.comparing(peer -> peer == leader));
         return peers;
+    }
+
+    private static long semanticsVersion(ProcessEnsemble ensemble) {
+        FluxkeeperClient client = ensemble.connectTo(ensemble.peer(1));
+        long version = client.admin().settings().block(PATIENCE).settings().stream()
+                .filter(setting -> setting.name().equals(SemanticsVersion.SETTING))
+                .findFirst()
+                .orElseThrow()
+                .value();
+        client.close().block(PATIENCE);
+        return version;
     }
 
     private static void raiseSemanticsVersion(ProcessEnsemble ensemble) {
