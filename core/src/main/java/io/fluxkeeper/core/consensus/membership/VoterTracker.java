@@ -305,8 +305,7 @@ public final class VoterTracker {
         if (previous != null && isSoleVoter()) {
             previous = null;
         }
-        VoterSet committed =
-                persisted.members() == null ? null : persisted.members().committed();
+        VoterSet committed = committed();
         boolean hearsay =
                 committed != null && committed.isForced() && !committed.peers().contains(ensemble.self());
         ensemble.publish(hearsay || awaitsMemberList() ? null : committed);
@@ -425,8 +424,8 @@ public final class VoterTracker {
                     "the committed voters %s must not be replaced by older ones: %s",
                     String.valueOf(before),
                     String.valueOf(after));
-            if (previous == null && persisted.members() != null) {
-                previous = persisted.members().committed();
+            if (previous == null) {
+                previous = before;
             }
             persisted = next;
             quorum = quorumOf(next.members());
