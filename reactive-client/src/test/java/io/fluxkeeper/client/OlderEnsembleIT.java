@@ -85,12 +85,12 @@ class OlderEnsembleIT {
 
             alone.dropAndReconnect();
             CompletableFuture<Znode> read = call(client.at("/a").get());
+            peer.expect(ClientRequest.EnsembleStatus.class).reply(looking);
+            await("the backoff").until(() -> alone.timer.delays().contains(ClientFixture.RETRY_MIN.multipliedBy(2)));
             for (int poll = 0; poll < 3; poll++) {
                 CompletableFuture<ServerReply.Status> polled =
                         call(client.admin().status());
-                if (poll > 0) {
-                    alone.timer.fire(ClientFixture.RETRY_MIN); // the backoff has grown, but the call shortens it
-                }
+                alone.timer.fire(ClientFixture.RETRY_MIN); // the backoff has grown, but the call shortens it
                 peer.expect(ClientRequest.EnsembleStatus.class).reply(looking);
                 assertThat(get(polled)).isEqualTo(looking);
             }
