@@ -252,8 +252,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         boolean wasSuperseded = isSuperseded();
         Supersession.Rejection rejection = new Supersession.Rejection(
                 excluded.by(),
-                excluded.report().voters(),
-                excluded.report().membersInCommonWith(ensemble),
+                excluded.report(),
+                excluded.report().listsAtOwnAddress(ensemble),
                 linkTo(excluded.by()) != 0,
                 serves);
         VoterSet successor = supersession.onRejection(rejection, generation(), now);

@@ -137,6 +137,47 @@ public abstract class UnsafeRecoveryContract {
         assertThat(host(1).status().note()).contains("keeps its data and has stopped serving");
     }
 
+    /** The majority reaches the recovered peer before that reaches them, so they get its rejections first. */
+    @Test
+    void intactMajorityContinuesHoweverTheRecoveredPeerSpellsItsAddresses() {
+        split(3, 1);
+        continueAlone();
+        expectMajorityHistory();
+        Input.Excluded rejection = provisionalRejection(1, 2, 3);
+
+        for (int probe = 0; probe < 3; probe++) {
+            host(2).handle(rejection);
+            host(3).handle(rejection);
+            cluster.ticks(5);
+            assertThat(List.of(host(2), host(3))).allMatch(BroadcastHost::isServing);
+        }
+        cluster.healAll();
+        cluster.ticks(100);
+
+        cluster.commit("later");
+        assertThat(List.of(host(2), host(3))).allMatch(BroadcastHost::isServing);
+        assertThat(host(1).status().note()).contains("keeps its data and has stopped serving");
+    }
+
+    @Test
+    void servingMajorityPausesForARecoveredPeerThatDoesNotListIt() {
+        split(3, 1);
+        continueAlone();
+
+        host(2).handle(provisionalRejection(1));
+        host(3).handle(provisionalRejection(1));
+        cluster.ticks(5);
+
+        assertThat(List.of(host(2), host(3))).noneMatch(BroadcastHost::isServing);
+    }
+
+    /** A rejection by peer 1, which lists these members at addresses that no other peer knows. */
+    private Input.Excluded provisionalRejection(int... listed) {
+        TreeMap<PeerId, Integer> addresses = new TreeMap<>();
+        IntStream.of(listed).forEach(id -> addresses.put(new PeerId(id), ("outside:" + id).hashCode()));
+        return new Input.Excluded(new PeerId(1), new MembershipReport(voters(1), addresses));
+    }
+
     @Test
     void followerOfAnOverruledGenerationLosesItsVote() {
         split(5, 2);

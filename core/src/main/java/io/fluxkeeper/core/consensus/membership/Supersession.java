@@ -38,9 +38,10 @@ public final class Supersession {
      * A rejection, and the rejected peer's situation.
      *
      * @param linked whether the two peers have a link by now
-     * @param agreeing the members that both peers list at the same address
+     * @param atOwnAddress see {@link MembershipReport#listsAtOwnAddress}
      */
-    public record Rejection(PeerId from, VoterSet voters, Set<PeerId> agreeing, boolean linked, boolean serves) {}
+    public record Rejection(
+            PeerId from, MembershipReport report, boolean atOwnAddress, boolean linked, boolean serves) {}
 
     public Supersession(PeerId self, int timeoutTicks) {
         this.self = self;
@@ -49,7 +50,7 @@ public final class Supersession {
 
     /** Returns the configuration that the peer must record as its successor; null if there is none. */
     public @Nullable VoterSet onRejection(Rejection rejection, KnownGeneration known, long now) {
-        VoterSet voters = rejection.voters();
+        VoterSet voters = rejection.report().voters();
         if (!voters.isForced()
                 && voters.peers().contains(rejection.from())
                 && (reportedCommit == null || voters.isNewerThan(reportedCommit))) {
@@ -60,21 +61,23 @@ public final class Supersession {
             return null;
         }
         if (!voters.isForced()) {
-            return rejection.agreeing().contains(self) ? null : voters;
+            return rejection.atOwnAddress() ? null : voters;
         }
         // A peer that has just started waits for the link, or it could elect a leader first and overrule the recovery.
-        if (!rejection.serves() || !willLink(rejection, members.quorum())) {
+        if (!rejection.serves() || !mayLink(rejection, members.quorum())) {
             unconfirmed = voters;
             reportedUntil = now + timeoutTicks;
         }
         return null;
     }
 
-    /** If a quorum still links with the peer of a forced configuration, {@link ForcedConfigResolver} decides. */
-    private boolean willLink(Rejection rejection, Quorum quorum) {
-        return rejection.agreeing().contains(self)
-                || quorum.isReachedWhere(id ->
-                        id.equals(rejection.from()) || rejection.agreeing().contains(id));
+    /**
+     * Whether the peer of a forced configuration still lists this peer or a quorum, so that {@link ForcedConfigResolver} will decide.
+     * Only ids count, because an unknown address may be another spelling of a known one.
+     */
+    private boolean mayLink(Rejection rejection, Quorum quorum) {
+        Set<PeerId> listed = rejection.report().addresses().keySet();
+        return listed.contains(self) || quorum.isReachedWhere(id -> id.equals(rejection.from()) || listed.contains(id));
     }
 
     /** From now on, {@link ForcedConfigResolver} decides on that peer's forced configuration. */
