@@ -46,9 +46,8 @@ public interface AtomicBroadcast {
     default void storeBehind(boolean behind) {}
 
     /**
-     * Decides whether a received snapshot contains all changes of the local state. A {@code CONSISTENT} result is
-     * upgraded to {@code GOES_ON} if the ensemble cannot have lost committed changes; other results are returned
-     * unchanged.
+     * Decides whether a received snapshot contains all changes of the local state. An inconclusive result is
+     * upgraded to {@code GOES_ON} if the ensemble cannot have lost what the comparison leaves open.
      *
      * @param compared the result of comparing the snapshot with the local state
      */

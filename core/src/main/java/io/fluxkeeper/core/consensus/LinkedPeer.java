@@ -15,6 +15,7 @@ import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.InitialState;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.KnownGeneration;
+import io.fluxkeeper.core.consensus.membership.LogOrigin;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.Supersession;
@@ -335,6 +336,14 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                                         || generation().lacksForcedHistory()));
     }
 
+    /** Whether the ensemble's history may lack entries that this peer has committed, because an unsafe recovery lies between them. */
+    final boolean mayBeOfAnotherGeneration() {
+        KnownGeneration generation = generation();
+        return voterTracker.logOrigin() != LogOrigin.CURRENT
+                || generation.lacksHistory()
+                || generation.lacksForcedHistory();
+    }
+
     /** Whether the peer is a voter or is about to become one. False for an observer. */
     public final boolean isOrWillBeVoter(PeerId peer) {
         return voterTracker.isVoter(peer) || ensemble.voters().contains(peer);
@@ -353,7 +362,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** The position by which unsafe recovery chooses a peer. An overruled generation has high zxids, but lacks the ensemble's writes. */
     private LogPosition recoveryRank() {
-        return voterTracker.isOverruled()
+        return voterTracker.logOrigin() == LogOrigin.OVERRULED
                 ? new LogPosition(LogPosition.ABANDONED, position().last())
                 : position();
     }
@@ -519,7 +528,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** Call at startup. A crash can keep the membership file's record of an overruled log, and lose the journal's record of the vote. */
     final void loseVoteIfOverruled() {
-        if (voterTracker.isOverruled()) {
+        if (voterTracker.logOrigin() == LogOrigin.OVERRULED) {
             bootstrap.loseVote(this);
         }
     }

@@ -222,9 +222,12 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     @Override
     public final Lineage resolve(Lineage compared) {
-        boolean descends = compared == Lineage.CONSISTENT
-                && ContinuityCheck.isUnbroken(peer, RolePeer.this::rulesOutMissedRecovery);
-        return descends ? Lineage.GOES_ON : compared;
+        return switch (compared) {
+            case HAS_LAST_CHANGE -> peer.mayBeOfAnotherGeneration() ? Lineage.UNKNOWN : Lineage.GOES_ON;
+            case CONSISTENT ->
+                ContinuityCheck.isUnbroken(peer, RolePeer.this::rulesOutMissedRecovery) ? Lineage.GOES_ON : compared;
+            case GOES_ON, LACKS_CHANGES, UNKNOWN -> compared;
+        };
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.membership.Boot;
 import io.fluxkeeper.core.consensus.membership.BootHistory;
 import io.fluxkeeper.core.consensus.membership.DisplacedConfig;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.LogOrigin;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public final class EnsembleFile {
     private static final String DISPLACED = "displaced";
     private static final String DISPLACED_AT = "displaced-at";
     private static final String OVERRULED = "overruled";
+    private static final String UNCERTAIN = "uncertain";
     private static final String CRC = "crc";
 
     private EnsembleFile() {}
@@ -149,8 +151,9 @@ public final class EnsembleFile {
             displaced.members().proposed().forEach(set -> append(text, DISPLACED, set));
             text.append(DISPLACED_AT).append(' ').append(displaced.committed()).append('\n');
         }
-        if (membership.overruled()) {
-            text.append(OVERRULED).append(" log\n");
+        if (membership.logOrigin() != LogOrigin.CURRENT) {
+            text.append(membership.logOrigin() == LogOrigin.OVERRULED ? OVERRULED : UNCERTAIN)
+                    .append(" log\n");
         }
         if (membership.syncedBallot() != 0) {
             text.append(SYNCED).append(' ').append(membership.syncedBallot()).append('\n');
@@ -182,7 +185,7 @@ public final class EnsembleFile {
         VoterSet successor = null;
         List<VoterSet> displaced = new ArrayList<>();
         Zxid displacedAt = Zxid.ZERO;
-        boolean overruled = false;
+        LogOrigin logOrigin = LogOrigin.CURRENT;
         for (String line : lines) {
             String[] fields = line.split(" ");
             switch (fields[0]) {
@@ -196,7 +199,8 @@ public final class EnsembleFile {
                 case SYNCED -> syncedBallot = Long.parseLong(fields[1]);
                 case DISPLACED -> displaced.add(parseVoterSet(fields));
                 case DISPLACED_AT -> displacedAt = Zxid.parse(fields[1]);
-                case OVERRULED -> overruled = true;
+                case OVERRULED -> logOrigin = LogOrigin.OVERRULED;
+                case UNCERTAIN -> logOrigin = LogOrigin.UNCERTAIN;
                 default -> {}
             }
         }
@@ -209,7 +213,7 @@ public final class EnsembleFile {
                 syncedBallot,
                 successor,
                 displaced(displaced, displacedAt),
-                overruled);
+                logOrigin);
     }
 
     private static @Nullable DisplacedConfig displaced(List<VoterSet> sets, Zxid committed) {

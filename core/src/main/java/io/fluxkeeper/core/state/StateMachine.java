@@ -497,6 +497,9 @@ public final class StateMachine {
     /** Checks whether this state, loaded from a snapshot, contains every change in the peer's own state. */
     public Lineage lineageSince(StateMachine own) {
         Lineage byLog = changes.lineageSince(own.changes);
+        if (byLog == Lineage.GOES_ON && own.applied.isAfter(own.changes.last())) {
+            return Lineage.HAS_LAST_CHANGE;
+        }
         boolean consistent = byLog == Lineage.UNKNOWN
                 && changes.beginsAfter(own.changes.last())
                 && !own.applied.isAfter(applied)

@@ -626,7 +626,13 @@ public abstract class AtomicBroadcastContract {
 
     /** A follower is partitioned while ten writes are committed, and needs a snapshot when it returns. */
     @ParameterizedTest
-    @CsvSource({"CONSISTENT, false, false", "UNKNOWN, false, true", "CONSISTENT, true, true"})
+    @CsvSource({
+        "CONSISTENT, false, false",
+        "UNKNOWN, false, true",
+        "CONSISTENT, true, true",
+        "HAS_LAST_CHANGE, false, false",
+        "HAS_LAST_CHANGE, true, true"
+    })
     void stateReplacedByASnapshotIsKeptOnlyIfDataMayHaveBeenLost(Lineage found, boolean lossAccepted, boolean kept) {
         BroadcastCluster cluster = cluster(3, 2, 1000);
         cluster.greets = true;

@@ -12,8 +12,6 @@ import io.fluxkeeper.core.simulation.check.Checker;
 import io.fluxkeeper.core.simulation.check.Histories;
 import io.fluxkeeper.core.simulation.check.Histories.Place;
 import io.fluxkeeper.core.simulation.check.Violation;
-import io.fluxkeeper.core.state.Transaction;
-import io.fluxkeeper.core.state.TransactionCodec;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.util.HashSet;
 import java.util.List;
@@ -233,7 +231,7 @@ final class UnsafeRecoveries {
 
     /**
      * Checks that every delivered entry is in the serving history or on some disk: in a journal, or in a current or
-     * set-aside state file. An entry that only opens or attaches a session holds no data, so a snapshot may replace it.
+     * set-aside state file.
      */
     private void requireKept() {
         Set<Place> kept = new HashSet<>();
@@ -246,17 +244,11 @@ final class UnsafeRecoveries {
                     .forEach(place -> kept.addAll(histories.upTo(place)));
         }
         List<ReplicatedEntry> lost = histories.without(kept).stream()
-                .filter(entry -> !onlyConnectsAClient(entry))
                 .filter(entry -> simulation.peers().stream()
                         .noneMatch(peer -> peer.disk().hasInJournal(entry)))
                 .toList();
         if (!lost.isEmpty()) {
             throw new Violation("nothing is lost", "%s are on no disk any more: %s", lost, describe());
         }
-    }
-
-    private static boolean onlyConnectsAClient(ReplicatedEntry entry) {
-        Transaction.Body body = TransactionCodec.decode(entry.payload()).body();
-        return body instanceof Transaction.OpenSession || body instanceof Transaction.AttachSession;
     }
 }

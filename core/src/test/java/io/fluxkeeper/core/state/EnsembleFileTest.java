@@ -12,6 +12,7 @@ import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.Boot;
 import io.fluxkeeper.core.consensus.membership.DisplacedConfig;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.LogOrigin;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.journal.DataDirectoryException;
@@ -26,6 +27,8 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The ensemble information that a data directory keeps across restarts. */
 class EnsembleFileTest {
@@ -72,13 +75,14 @@ class EnsembleFileTest {
         }
     }
 
-    @Test
-    void displacedConfigurationAndOverruledLogSurviveARestart() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void displacedConfigurationAndLogOriginSurviveARestart(LogOrigin origin) throws Exception {
         JointConfig joint = JointConfig.initial(peers(1, 2, 3)).enterJoint(new VoterSet(4, 1, peers(1, 2, 4)));
         PersistedMembership stored = PersistedMembership.NONE
                 .with(new JointConfig(VoterSet.forced(new PeerId(3), 1_004), List.of()))
                 .withDisplaced(new DisplacedConfig(joint, Zxid.of(4, 17)))
-                .withOverruled(true);
+                .withLogOrigin(origin);
 
         EnsembleFile.write(files, stored);
 

@@ -60,6 +60,15 @@ class LineageTest {
     }
 
     @Test
+    void changeLogProvesNothingAboutTransactionsAfterTheLastChange() throws IOException {
+        create(own, "a", 20);
+        own.open();
+        create(leaders, "a", 20);
+        create(leaders, "b", 20);
+        assertThat(lineage()).isEqualTo(Lineage.HAS_LAST_CHANGE);
+    }
+
+    @Test
     void everySnapshotDescendsFromAnEmptyState() throws IOException {
         create(leaders, "a", 2 * CHANGES_KEPT);
         assertThat(lineage()).isEqualTo(Lineage.GOES_ON);

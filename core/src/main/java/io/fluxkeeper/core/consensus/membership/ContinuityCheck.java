@@ -24,7 +24,9 @@ public final class ContinuityCheck {
     public static boolean isUnbroken(LinkedPeer peer, LongPredicate isSafe) {
         // Return false if this peer is not a voter. It may have lost its vote when an unsafe recovery was overruled. In
         // that case, it may hold the only copy of the writes made after that recovery.
-        if (!peer.bootstrap.isVoter() || !isOrdinary(peer.voterTracker.members(), isSafe)) {
+        if (!peer.bootstrap.isVoter()
+                || peer.voterTracker.logOrigin() != LogOrigin.CURRENT
+                || !isOrdinary(peer.voterTracker.members(), isSafe)) {
             return false;
         }
         for (PeerId other : peer.linked()) {

@@ -77,4 +77,13 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
         VoterSet committed = next.committed();
         return !committed.equals(forced) && (committed.isForced() || !committed.isNewerThan(forced));
     }
+
+    /** Whether {@code next} replaces this peer's forced configuration by one that this peer has not seen arise from it. */
+    boolean mayEndGeneration(JointConfig next) {
+        VoterSet forced = ours.committed();
+        VoterSet committed = next.committed();
+        return forced.isForced()
+                && !committed.equals(forced.confirmed())
+                && ours.voterSets().noneMatch(committed::equals);
+    }
 }

@@ -4,6 +4,11 @@ package io.fluxkeeper.core.consensus.membership;
 public enum Lineage {
     /** The snapshot descends from this peer's state: it has this peer's last change, with the same history. */
     GOES_ON,
+    /**
+     * The snapshot has this peer's last change, but this peer has applied later transactions that no change log records, such as
+     * those of sessions and settings. Only an unsafe recovery can have lost these alone.
+     */
+    HAS_LAST_CHANGE,
     /** The snapshot lacks changes that this peer has committed, so it must not be installed. */
     LACKS_CHANGES,
     /**

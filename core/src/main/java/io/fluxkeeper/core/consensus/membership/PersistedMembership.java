@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     if unknown
  * @param supersededBy the newest configuration with which the ensemble has continued without this peer; see {@link Supersession}
  * @param displaced the configuration that this peer had before the forced one of another peer; null if there is none
- * @param overruled whether this peer's log belongs to a generation that has been overruled
+ * @param logOrigin the generation that this peer's log belongs to
  */
 public record PersistedMembership(
         @Nullable JointConfig members,
@@ -33,9 +33,9 @@ public record PersistedMembership(
         long syncedBallot,
         @Nullable VoterSet supersededBy,
         @Nullable DisplacedConfig displaced,
-        boolean overruled) {
-    public static final PersistedMembership NONE =
-            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false, 0, null, null, false);
+        LogOrigin logOrigin) {
+    public static final PersistedMembership NONE = new PersistedMembership(
+            null, BootHistory.NONE, new TreeMap<>(), false, false, 0, null, null, LogOrigin.CURRENT);
 
     public PersistedMembership {
         met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
@@ -53,7 +53,7 @@ public record PersistedMembership(
                         syncedBallot,
                         supersededBy,
                         displaced,
-                        overruled);
+                        logOrigin);
     }
 
     /** Uses the configured peers as the initial configuration, unless a configuration is already known. */
@@ -63,14 +63,14 @@ public record PersistedMembership(
 
     public PersistedMembership with(BootHistory newBoots) {
         return new PersistedMembership(
-                members, newBoots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, overruled);
+                members, newBoots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, logOrigin);
     }
 
     public PersistedMembership withLossAccepted(boolean accepted) {
         return accepted == lossAccepted
                 ? this
                 : new PersistedMembership(
-                        members, boots, met, accepted, hasMemberList, syncedBallot, supersededBy, displaced, overruled);
+                        members, boots, met, accepted, hasMemberList, syncedBallot, supersededBy, displaced, logOrigin);
     }
 
     /** Whether a member list is stored and {@code self} needs other voters to form a quorum. */
@@ -97,12 +97,12 @@ public record PersistedMembership(
         return hasMemberList
                 ? this
                 : new PersistedMembership(
-                        members, boots, met, lossAccepted, true, syncedBallot, supersededBy, displaced, overruled);
+                        members, boots, met, lossAccepted, true, syncedBallot, supersededBy, displaced, logOrigin);
     }
 
     public PersistedMembership withSyncedBallot(long ballot) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, ballot, supersededBy, displaced, overruled);
+                members, boots, met, lossAccepted, hasMemberList, ballot, supersededBy, displaced, logOrigin);
     }
 
     public PersistedMembership met(PeerId peer, Boot boot) {
@@ -112,21 +112,21 @@ public record PersistedMembership(
         TreeMap<PeerId, Boot> next = new TreeMap<>(met);
         next.put(peer, boot);
         return new PersistedMembership(
-                members, boots, next, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, overruled);
+                members, boots, next, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, logOrigin);
     }
 
     PersistedMembership withSupersededBy(VoterSet successor) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, syncedBallot, successor, displaced, overruled);
+                members, boots, met, lossAccepted, hasMemberList, syncedBallot, successor, displaced, logOrigin);
     }
 
     public PersistedMembership withDisplaced(@Nullable DisplacedConfig config) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, config, overruled);
+                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, config, logOrigin);
     }
 
-    public PersistedMembership withOverruled(boolean isOverruled) {
+    public PersistedMembership withLogOrigin(LogOrigin origin) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, isOverruled);
+                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, origin);
     }
 }

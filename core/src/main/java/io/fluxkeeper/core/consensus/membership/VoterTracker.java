@@ -249,7 +249,9 @@ public final class VoterTracker {
             leftIntact = yields && isUntouchedBy(ours.committed(), callbacks);
             if (yields && !leftIntact) {
                 callbacks.onForcedConfigOverruled(from);
-                next = next.withOverruled(true);
+                next = next.withLogOrigin(LogOrigin.OVERRULED);
+            } else if (logOrigin() == LogOrigin.CURRENT && resolver.mayEndGeneration(known)) {
+                next = next.withLogOrigin(LogOrigin.UNCERTAIN);
             }
         } else if (theirs != null) {
             next = next.with(theirs);
@@ -292,9 +294,8 @@ public final class VoterTracker {
                 && !callbacks.lastCommitted().isAfter(displaced.committed());
     }
 
-    /** See {@link PersistedMembership#overruled}. */
-    public boolean isOverruled() {
-        return persisted.overruled();
+    public LogOrigin logOrigin() {
+        return persisted.logOrigin();
     }
 
     /**
@@ -363,7 +364,7 @@ public final class VoterTracker {
         change(
                 persisted
                         .with(persisted.boots().withNewVote(highestReportedBoot))
-                        .withOverruled(false),
+                        .withLogOrigin(LogOrigin.CURRENT),
                 callbacks);
     }
 
@@ -371,7 +372,9 @@ public final class VoterTracker {
     public void forceNewEnsemble(long leadership, Callbacks callbacks) {
         JointConfig alone = new JointConfig(VoterSet.forced(ensemble.self(), leadership), List.of());
         // A damaged journal may have lost the votes that replaced older ones, so all remaining votes count again.
-        change(persisted.with(alone).withSyncedBallot(0).withDisplaced(null).withOverruled(false), callbacks);
+        change(
+                persisted.with(alone).withSyncedBallot(0).withDisplaced(null).withLogOrigin(LogOrigin.CURRENT),
+                callbacks);
     }
 
     /** Makes the configuration that this peer has forced final, because the operator has changed the members under it. */
@@ -394,7 +397,7 @@ public final class VoterTracker {
         change(
                 persisted
                         .withLossAccepted(lossAccepted || persisted.lossAccepted())
-                        .withOverruled(false),
+                        .withLogOrigin(LogOrigin.CURRENT),
                 callbacks);
     }
 

@@ -84,6 +84,20 @@ class VoterTrackerTest implements VoterTracker.Callbacks {
 
         assertThat(outcomes).isEmpty();
         assertThat(tracker.members()).isEqualTo(confirmed);
+        assertThat(tracker.logOrigin()).isEqualTo(LogOrigin.CURRENT);
+    }
+
+    @Test
+    void logIsUncertainOnceAnotherRecoveryWithTheSameEpochHasWon() {
+        synced = FORCED_EPOCH;
+        JointConfig other =
+                new JointConfig(VoterSet.forced(new PeerId(3), FORCED_EPOCH).confirmed(), List.of());
+
+        peer1Reports(other);
+
+        assertThat(tracker.members()).isEqualTo(other);
+        assertThat(outcomes).isEmpty();
+        assertThat(tracker.logOrigin()).isEqualTo(LogOrigin.UNCERTAIN);
     }
 
     @Override
