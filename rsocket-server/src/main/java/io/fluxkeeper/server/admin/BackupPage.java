@@ -182,6 +182,7 @@ public final class BackupPage implements AdminEndpoint {
         private StateStore.@Nullable Pin pin;
         private @Nullable Iterator<StateChunk> chunks;
         private final BackupWriter writer = new BackupWriter();
+        private final AtomicBoolean ended = new AtomicBoolean();
         private boolean released;
         private boolean stale;
 
@@ -206,12 +207,9 @@ public final class BackupPage implements AdminEndpoint {
 
         Flux<byte[]> parts() {
             return within(TIME_MAX, Flux.generate(this::next).subscribeOn(storeThread, true))
-                    .doFinally(signal -> release(
-                            switch (signal) {
-                                case ON_COMPLETE -> "completed";
-                                case CANCEL -> "cancelled by the client";
-                                default -> "failed";
-                            }));
+                    .doOnComplete(() -> release("completed"))
+                    .doOnError(failed -> release("failed"))
+                    .doOnCancel(() -> release("cancelled by the client"));
         }
 
         private void next(SynchronousSink<byte[]> sink) {
@@ -231,11 +229,12 @@ public final class BackupPage implements AdminEndpoint {
             }
         }
 
+        /** Called from any thread, before the client learns of the end. The next backup's tasks follow this one's last. */
         void release(String how) {
+            if (ended.getAndSet(true)) {
+                return;
+            }
             store.execute((activeStore, files) -> {
-                if (released) {
-                    return;
-                }
                 released = true;
                 if (pin != null) {
                     LOG.info(
@@ -247,8 +246,8 @@ public final class BackupPage implements AdminEndpoint {
                 if (pin != null && of == activeStore) {
                     pin.close();
                 }
-                busy.set(false);
             });
+            busy.set(false);
         }
     }
 }
