@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link RecipeChaos} on the service's operations and on their fallback; {@code -Dsimulated.seeds=N} for more. */
 @Tag("slow")
+@Timeout(3_600)
 class RecipeChaosTest {
     @ParameterizedTest
     @ValueSource(
@@ -18,7 +19,6 @@ class RecipeChaosTest {
                 SemanticsVersion.RECIPES - 1,
                 SemanticsVersion.FOUNDING
             })
-    @Timeout(3_600)
     void allRecipesKeepTheirGuarantees(int semanticsVersion) {
         int seeds = Integer.getInteger("simulated.seeds", 12);
         RecipeChaos.run(
