@@ -63,8 +63,8 @@ public final class PeerListing {
     }
 
     /**
-     * Emits an address for each peer. Contacts peers only if a name has several addresses. Once one of these has answered,
-     * the others have the connect timeout to do so. Those that do not are left out, since they need not be peers at all.
+     * Emits an address for each peer. Contacts peers only if a name has several addresses. Those that
+     * stay silent are left out, since they need not be peers at all.
      *
      * @param leftOut is told of each such address; runs on an event loop
      */
@@ -73,8 +73,7 @@ public final class PeerListing {
                 .flatMapSequential(
                         given -> NameLookup.ipsOf(given, loop, timeout)
                                 .flatMapMany(ips -> given.peersAt(ips).size() > 1
-                                        ? merged(given, ips, options.connectTimeout())
-                                                .flatMapIterable(answers -> withoutSilent(answers, leftOut))
+                                        ? merged(given, ips).flatMapIterable(answers -> withoutSilent(answers, leftOut))
                                         : Flux.fromIterable(given.peersAt(ips))),
                         Integer.MAX_VALUE);
     }
@@ -98,7 +97,7 @@ public final class PeerListing {
                 .flatMapSequential(
                         given -> NameLookup.ipsOf(given, loop, timeout)
                                 .flatMapMany(ips -> given.peersAt(ips).size() > 1
-                                        ? merged(given, ips, timeout).flatMapMany(Flux::fromIterable)
+                                        ? merged(given, ips).flatMapMany(Flux::fromIterable)
                                         : query(given.peersAt(ips).get(0)).flux()),
                         Integer.MAX_VALUE)
                 .map(Answer::peer);
@@ -111,13 +110,12 @@ public final class PeerListing {
     }
 
     /**
-     * Asks all addresses of a name, because only the peers can tell which of them belong together.
-     *
-     * @param patience how long an address may stay silent after another of its family has answered
+     * Asks all addresses of a name, because only the peers can tell which of them belong together. Once one has answered, the others
+     * of its family have the connect timeout to do so.
      */
-    private Mono<List<Answer>> merged(Address name, List<InetAddress> ips, Duration patience) {
-        Family first = new Family(patience);
-        Family second = new Family(patience);
+    private Mono<List<Answer>> merged(Address name, List<InetAddress> ips) {
+        Family first = new Family();
+        Family second = new Family();
         return Mono.zip(
                         first.query(name, Address.ofFamily(ips, true), second),
                         second.query(name, Address.ofFamily(ips, false), first))
@@ -128,11 +126,6 @@ public final class PeerListing {
     /** The queries to the addresses of one IP family. */
     private final class Family {
         private final Sinks.Empty<Void> answered = Sinks.empty();
-        private final Duration patience;
-
-        Family(Duration patience) {
-            this.patience = patience;
-        }
 
         /** Emits the results in order, or none if the family stays silent while the other answers. */
         Mono<List<Answer>> query(Address name, List<InetAddress> ips, Family other) {
@@ -153,7 +146,7 @@ public final class PeerListing {
             });
             PeerStatus late = new PeerStatus(
                     address.toString(), null, new NotReachableException(address + " did not answer in time", null));
-            return Mono.firstWithValue(result, afterFirstAnswer(patience, new Answer(address, late)));
+            return Mono.firstWithValue(result, afterFirstAnswer(options.connectTimeout(), new Answer(address, late)));
         }
 
         private <T> Mono<T> afterFirstAnswer(Duration delay, T value) {

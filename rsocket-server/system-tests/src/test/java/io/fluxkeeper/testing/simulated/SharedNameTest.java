@@ -195,6 +195,9 @@ class SharedNameTest {
             ensemble.cutOff(FIRST);
             assertThat(listing(ensemble, ofSeconds(4)))
                     .containsExactly("10.0.0.1:7400 -", "10.0.0.2:7400 2", "[fd00::3]:7400 3");
+            assertThat(ensemble.await(builder().statusOfAllPeers(ofSeconds(60)).count(), ofSeconds(4)))
+                    .as("a listing with a long timeout")
+                    .isEqualTo(3);
         });
     }
 }
