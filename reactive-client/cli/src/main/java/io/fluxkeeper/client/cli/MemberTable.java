@@ -73,7 +73,9 @@ record MemberTable(ServerReply.Members list, Map<String, ServerReply.Status> sta
     String describePending() {
         return pending().stream()
                 .map(member -> "peer " + member.peer()
-                        + (member.votes() ? " still votes" : " has no vote yet (" + role(member) + ")"))
+                        + (member.votes()
+                                ? " still votes"
+                                : " has no vote yet (" + Objects.requireNonNullElse(role(member), "no address") + ")"))
                 .collect(Collectors.joining(", "));
     }
 
