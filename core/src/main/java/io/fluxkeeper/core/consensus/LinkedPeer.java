@@ -253,10 +253,11 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         boolean wasSuperseded = isSuperseded();
         Supersession.Rejection rejection = new Supersession.Rejection(
                 excluded.by(),
-                excluded.report(),
-                excluded.report().listsAtOwnAddress(ensemble),
+                excluded.report().voters(),
+                excluded.report().membersInCommonWith(ensemble),
+                voterTracker.wasReachedAsListedIn(excluded.report()),
                 linkTo(excluded.by()) != 0,
-                serves);
+                serves || voterTracker.isLinkedWithServingMajority());
         VoterSet successor = supersession.onRejection(rejection, generation(), now);
         if (successor != null) {
             voterTracker.onSuperseded(successor, this);
@@ -336,12 +337,17 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                                         || generation().lacksForcedHistory()));
     }
 
-    /** Whether the ensemble's history may lack entries that this peer has committed, because an unsafe recovery lies between them. */
+    /**
+     * Whether the ensemble's history may lack entries that this peer has committed, because an unsafe recovery lies between them. Each
+     * recovery jumps ahead, which tells it from a change of the voters that this peer has missed.
+     */
     final boolean mayBeOfAnotherGeneration() {
         KnownGeneration generation = generation();
+        VoterSet committed = voterTracker.committed();
+        boolean hasJumped = committed != null && committed.leadership() - lastSynced() >= EpochSkips.ELECTIONS_COVERED;
         return voterTracker.logOrigin() != LogOrigin.CURRENT
-                || generation.lacksHistory()
-                || generation.lacksForcedHistory();
+                || generation.lacksForcedHistory()
+                || generation.lacksHistory() && hasJumped;
     }
 
     /** Whether the peer is a voter or is about to become one. False for an observer. */
@@ -414,12 +420,13 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         }
     }
 
-    /** Checks the timeouts of bootstrap and unsafe recovery. Call at startup and on every tick. */
+    /** Checks the timeouts of bootstrap and unsafe recovery, and stores new addresses. Call at startup and on every tick. */
     final void recovery() {
         if (now >= recoveryTimeoutTicks) {
             bootstrap.onWaitElapsed(this);
         }
         checkClaims();
+        voterTracker.rememberOwnAddresses(this);
         // The stored member list, which arrives after startup, may name peers that --ensemble does not.
         boolean knowsMembers = now > 0 || !voterTracker.awaitsMemberList();
         if (recovery.advance(survivors(), now) && knowsMembers && bootstrap.ensembleId() != 0 && !decidesAlone()) {

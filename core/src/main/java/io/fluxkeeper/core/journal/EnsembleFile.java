@@ -41,6 +41,7 @@ public final class EnsembleFile {
     private static final String DISPLACED_AT = "displaced-at";
     private static final String OVERRULED = "overruled";
     private static final String UNCERTAIN = "uncertain";
+    private static final String REACHED = "reached";
     private static final String CRC = "crc";
 
     private EnsembleFile() {}
@@ -155,6 +156,12 @@ public final class EnsembleFile {
             text.append(membership.logOrigin() == LogOrigin.OVERRULED ? OVERRULED : UNCERTAIN)
                     .append(" log\n");
         }
+        membership
+                .reachedAt()
+                .forEach(hash -> text.append(REACHED)
+                        .append(' ')
+                        .append(HexFormat.of().toHexDigits(hash))
+                        .append('\n'));
         if (membership.syncedBallot() != 0) {
             text.append(SYNCED).append(' ').append(membership.syncedBallot()).append('\n');
         }
@@ -186,6 +193,7 @@ public final class EnsembleFile {
         List<VoterSet> displaced = new ArrayList<>();
         Zxid displacedAt = Zxid.ZERO;
         LogOrigin logOrigin = LogOrigin.CURRENT;
+        List<Integer> reachedAt = new ArrayList<>();
         for (String line : lines) {
             String[] fields = line.split(" ");
             switch (fields[0]) {
@@ -201,6 +209,7 @@ public final class EnsembleFile {
                 case DISPLACED_AT -> displacedAt = Zxid.parse(fields[1]);
                 case OVERRULED -> logOrigin = LogOrigin.OVERRULED;
                 case UNCERTAIN -> logOrigin = LogOrigin.UNCERTAIN;
+                case REACHED -> reachedAt.add(HexFormat.fromHexDigits(fields[1]));
                 default -> {}
             }
         }
@@ -213,7 +222,8 @@ public final class EnsembleFile {
                 syncedBallot,
                 successor,
                 displaced(displaced, displacedAt),
-                logOrigin);
+                logOrigin,
+                reachedAt);
     }
 
     private static @Nullable DisplacedConfig displaced(List<VoterSet> sets, Zxid committed) {

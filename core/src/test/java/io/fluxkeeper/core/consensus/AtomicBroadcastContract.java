@@ -624,6 +624,50 @@ public abstract class AtomicBroadcastContract {
                                         "snapshot transfer aborted: the log written during the transfer grew too large to retain"));
     }
 
+    /** An earlier recovery has raised the epochs, as a restore or a few restarts of the leader do too. */
+    @Test
+    void peerThatHasOnlyMissedAChangeOfTheVotersKeepsNoOldState() {
+        BroadcastCluster cluster = cluster(3, 2, 1000);
+        cluster.greets = true;
+        cluster.serve();
+        cluster.commit("a");
+        cluster.ticks(5);
+        cluster.hosts().forEach(cluster::crash);
+        cluster.host(1).disk().acceptsLoss = true;
+        cluster.restart(cluster.host(1));
+        cluster.runUntil("it serves alone", cluster.host(1)::isServing);
+        List<BroadcastHost> others = List.of(cluster.host(2), cluster.host(3));
+        others.forEach(cluster::restart);
+        cluster.runUntil(
+                "all vote", () -> others.stream().allMatch(host -> committedVoters(host) == 3 && host.isServing()));
+        cluster.ticks(20);
+        BroadcastHost away = cluster.host(1);
+        cluster.crash(away);
+        TreeMap<PeerId, String> members = new TreeMap<>();
+        cluster.ids.forEach(id -> members.put(id, "peer" + id + ":1:2"));
+        others.forEach(
+                host -> host.handle(new Input.MemberListStored(new TreeSet<>(cluster.ids.subList(1, 3)), members)));
+        cluster.runUntil(
+                "two vote", () -> others.stream().allMatch(host -> committedVoters(host) == 2 && host.isServing()));
+        for (int i = 0; i < 10; i++) {
+            cluster.commit("w" + i);
+            cluster.ticks(2);
+        }
+        others.forEach(BroadcastHost::checkpoint);
+        away.lineage = Lineage.HAS_LAST_CHANGE;
+
+        cluster.restart(away);
+        cluster.runUntil("all serve", cluster::allServe);
+
+        assertThat(away.traced(Effect.InstallSnapshot.class))
+                .extracting(Effect.InstallSnapshot::keepOld)
+                .containsExactly(false);
+    }
+
+    private static int committedVoters(BroadcastHost host) {
+        return host.disk().memory().members().committed().peers().size();
+    }
+
     /** A follower is partitioned while ten writes are committed, and needs a snapshot when it returns. */
     @ParameterizedTest
     @CsvSource({

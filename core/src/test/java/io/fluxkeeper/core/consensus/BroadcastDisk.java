@@ -205,6 +205,10 @@ public final class BroadcastDisk {
         memory = memory.withSyncedBallot(0);
     }
 
+    void rememberReachedAt(String address) {
+        memory = memory.withReachedAt(List.of(address.hashCode()));
+    }
+
     /** As if a crash had kept the membership file of that later state, but not the journal's records of the same batch. */
     void keepMembershipFileOf(BroadcastDisk later) {
         memory = later.memory;

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.membership.MembershipReport;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.List;
 import java.util.Map;
@@ -139,42 +140,49 @@ public abstract class UnsafeRecoveryContract {
 
     /** The majority reaches the recovered peer before that reaches them, so they get its rejections first. */
     @Test
-    void intactMajorityContinuesHoweverTheRecoveredPeerSpellsItsAddresses() {
-        split(3, 1);
+    void intactMajorityContinuesIfTheRecoveredPeerListsAddressesThatHaveLedToIt() {
+        split(5, 1);
         continueAlone();
         expectMajorityHistory();
-        Input.Excluded rejection = provisionalRejection(1, 2, 3);
-
-        for (int probe = 0; probe < 3; probe++) {
-            host(2).handle(rejection);
-            host(3).handle(rejection);
-            cluster.ticks(5);
-            assertThat(List.of(host(2), host(3))).allMatch(BroadcastHost::isServing);
+        for (int id = 2; id <= 5; id++) {
+            cluster.crash(host(id));
+            host(id).disk().rememberReachedAt("outside:" + id);
+            cluster.restart(host(id));
+            runUntilServing(2, 3, 4, 5);
         }
-        cluster.healAll();
-        cluster.ticks(100);
+        List<BroadcastHost> majority = cluster.hosts().subList(1, 5);
+        majority.forEach(host -> host.handle(provisionalRejection()));
+        assertThat(majority).allMatch(BroadcastHost::isServing);
 
-        cluster.commit("later");
-        assertThat(List.of(host(2), host(3))).allMatch(BroadcastHost::isServing);
-        assertThat(host(1).status().note()).contains("keeps its data and has stopped serving");
+        BroadcastHost restarted = majority.stream()
+                .filter(host -> host.role() != Role.LEADING)
+                .findFirst()
+                .orElseThrow();
+        cluster.crash(restarted);
+        cluster.swallowed = (to, message) -> to.equals(restarted.id()) && !(message instanceof MembershipState);
+        cluster.restart(restarted);
+        cluster.settle();
+        assertThat(restarted.isServing()).isFalse();
+        restarted.handle(provisionalRejection());
+        assertThat(String.valueOf(restarted.status().note())).doesNotContain("has continued without this peer");
     }
 
     @Test
-    void servingMajorityPausesForARecoveredPeerThatDoesNotListIt() {
+    void servingMajorityPausesForARecoveredPeerThatGivesItsIdsToNewMachines() {
         split(3, 1);
         continueAlone();
 
-        host(2).handle(provisionalRejection(1));
-        host(3).handle(provisionalRejection(1));
+        host(2).handle(provisionalRejection());
+        host(3).handle(provisionalRejection());
         cluster.ticks(5);
 
         assertThat(List.of(host(2), host(3))).noneMatch(BroadcastHost::isServing);
     }
 
-    /** A rejection by peer 1, which lists these members at addresses that no other peer knows. */
-    private Input.Excluded provisionalRejection(int... listed) {
+    /** A rejection by peer 1, which lists all members at addresses that are in nobody's flag. */
+    private Input.Excluded provisionalRejection() {
         TreeMap<PeerId, Integer> addresses = new TreeMap<>();
-        IntStream.of(listed).forEach(id -> addresses.put(new PeerId(id), ("outside:" + id).hashCode()));
+        cluster.ids.forEach(id -> addresses.put(id, ("outside:" + id).hashCode()));
         return new Input.Excluded(new PeerId(1), new MembershipReport(voters(1), addresses));
     }
 

@@ -82,7 +82,8 @@ class EnsembleFileTest {
         PersistedMembership stored = PersistedMembership.NONE
                 .with(new JointConfig(VoterSet.forced(new PeerId(3), 1_004), List.of()))
                 .withDisplaced(new DisplacedConfig(joint, Zxid.of(4, 17)))
-                .withLogOrigin(origin);
+                .withLogOrigin(origin)
+                .withReachedAt(List.of(-7, 9));
 
         EnsembleFile.write(files, stored);
 

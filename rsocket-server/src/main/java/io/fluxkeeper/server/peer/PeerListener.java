@@ -130,7 +130,10 @@ final class PeerListener {
             } catch (MalformedBytesException malformed) {
                 return reject(UNKNOWN, Objects.requireNonNull(malformed.getMessage()));
             }
-            reportCall(handshake, setup, connection.channel());
+            boolean isMember = handshake.ensembleId() != 0 && handshake.ensembleId() == foreign.ensembleId();
+            if (isMember) {
+                reportCall(handshake, setup, connection.channel());
+            }
             String refusal = handshake.rejectionReason(config.self(), remotePeers.peers(), config.consensus());
             PeerSlot slot = refusal == null ? remotePeers.slot(new PeerId(handshake.peer())) : null;
             if (slot == null) {
@@ -145,6 +148,9 @@ final class PeerListener {
             }
             if (refusal != null) {
                 return reject(handshake.peer(), refusal + foreign.noticeFor(handshake));
+            }
+            if (!isMember) { // one of the two peers is new, and this link may be their only one for a long time
+                reportCall(handshake, setup, connection.channel());
             }
             refusals.remove(handshake.peer());
             PeerLink accepted = new PeerLink(
@@ -165,11 +171,7 @@ final class PeerListener {
     /** Tells the replica if a member has reached this peer at an address other than the one in this peer's own flag. */
     private void reportCall(PeerHandshake caller, ConnectionSetupPayload setup, Channel channel) {
         InetSocketAddress own = config.addresses().get(config.self());
-        if (own == null
-                || caller.peer() < 1
-                || caller.target() != config.self().value()
-                || caller.ensembleId() == 0
-                || caller.ensembleId() != foreign.ensembleId()) {
+        if (own == null || caller.peer() < 1 || caller.target() != config.self().value()) {
             return;
         }
         PeerId peer = new PeerId(caller.peer());

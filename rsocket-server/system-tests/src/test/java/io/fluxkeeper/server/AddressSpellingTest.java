@@ -2,12 +2,15 @@ package io.fluxkeeper.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.fault.FaultyProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Peer 3 lists itself at another address than the others do, as behind NAT, and loses its vote. */
+/** Peers list the same machine at different addresses, as behind NAT. */
 @Tag("slow")
 @Timeout(240)
 class AddressSpellingTest {
@@ -47,8 +50,7 @@ class AddressSpellingTest {
     @CsvSource({"zab, true", "multi-paxos, false"})
     void aRolledBackPeerRejoinsOnceTheOthersHaveReachedIt(String consensus, boolean withMemberList) throws IOException {
         try (LocalMachines machines = new LocalMachines(directory, consensus);
-                FaultyProxy nat =
-                        new FaultyProxy(Integer.parseInt(machines.address(3).split(":")[1]))) {
+                FaultyProxy nat = natOf(machines, 3)) {
             String outside = nat.address() + ":" + machines.address(6).split(":")[2];
             start(machines, outside);
             machines.stop(3);
@@ -67,6 +69,54 @@ class AddressSpellingTest {
             machines.awaitServing(3);
             assertThat(machines.names(3)).containsExactly("missed");
         }
+    }
+
+    /** Only the founding links have shown peers 1 and 2 their outside addresses, and they have restarted since. */
+    @Test
+    void aServingMajorityContinuesWhileARecoveredPeerCannotReachItThroughNat() {
+        try (LocalMachines machines = new LocalMachines(directory, "zab");
+                FaultyProxy first = natOf(machines, 1);
+                FaultyProxy second = natOf(machines, 2)) {
+            String outside = "1=" + first.address() + ":1,2=" + second.address() + ":2,3=" + machines.address(3);
+            machines.start(3, ConfigKey.ENSEMBLE, outside, 1, 2, 3);
+            machines.start(1, 1, 2, 3);
+            machines.start(2, 1, 2, 3);
+            await().atMost(LocalMachines.SOON)
+                    .ignoreExceptions()
+                    .until(() -> hasStoredAnAddress(machines.data(1), first.address() + ":1")
+                            && hasStoredAnAddress(machines.data(2), second.address() + ":2"));
+            machines.awaitServing(1, 2, 3);
+            first.cut();
+            second.cut();
+            machines.stop(1, 2, 3);
+            machines.start(3, ConfigKey.ACCEPT_LOSS, "true", 0, 0, 3);
+            machines.create(3, "/mistake");
+            machines.stop(3);
+            machines.start(1, 1, 2, 3);
+            machines.start(2, 1, 2, 3);
+            machines.create(1, "/majority");
+            machines.awaitServing(2);
+
+            machines.start(3, ConfigKey.ENSEMBLE, outside, 1, 2, 3);
+
+            await("two of their probes")
+                    .during(Duration.ofSeconds(5))
+                    .atMost(LocalMachines.SOON)
+                    .until(() -> machines.peer(1).status().serving());
+            first.heal();
+            second.heal();
+            machines.awaitRefusal(3, "keeps its data and has stopped serving");
+            assertThat(machines.names(2)).containsExactly("majority");
+        }
+    }
+
+    private static boolean hasStoredAnAddress(Path data, String address) throws IOException {
+        return Files.readString(data.resolve("peer.ensemble"))
+                .contains("reached " + HexFormat.of().toHexDigits(address.hashCode()));
+    }
+
+    private static FaultyProxy natOf(LocalMachines machines, int machine) {
+        return new FaultyProxy(Integer.parseInt(machines.address(machine).split(":")[1]));
     }
 
     private static void start(LocalMachines machines, String outside) {

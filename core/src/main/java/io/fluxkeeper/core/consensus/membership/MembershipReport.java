@@ -2,10 +2,13 @@ package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What a peer tells a caller of its own ensemble whose link it rejects.
@@ -20,14 +23,26 @@ public record MembershipReport(VoterSet voters, SortedMap<PeerId, Integer> addre
         return new MembershipReport(voters, addresses);
     }
 
-    /** Whether the reporting peer lists the given one at its own address, or at one at which it has been reached. */
-    public boolean listsAtOwnAddress(Ensemble ours) {
-        return Stream.concat(
-                        Stream.ofNullable(ours.addresses().get(ours.self())), ours.ownAddresses().reached().stream())
-                .anyMatch(address -> Objects.equals(addresses.get(ours.self()), hash(address)));
+    /**
+     * The members that the reporting peer has at our addresses, so that they are neither removed nor replaced. For this peer, every
+     * address at which it has been reached counts.
+     */
+    public Set<PeerId> membersInCommonWith(Ensemble ours) {
+        Set<PeerId> common = ours.addresses().entrySet().stream()
+                .filter(member -> lists(member.getKey(), member.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (ours.ownAddresses().reached().stream().anyMatch(address -> lists(ours.self(), address))) {
+            common.add(ours.self());
+        }
+        return common;
     }
 
-    private static int hash(String address) {
+    private boolean lists(PeerId member, String address) {
+        return Objects.equals(addresses.get(member), hash(address));
+    }
+
+    static int hash(String address) {
         return address.toLowerCase(Locale.ROOT).hashCode();
     }
 }

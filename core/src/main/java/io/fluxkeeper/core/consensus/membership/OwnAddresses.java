@@ -3,8 +3,10 @@ package io.fluxkeeper.core.consensus.membership;
 import io.fluxkeeper.core.PeerId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,18 @@ public final class OwnAddresses {
         String peerAddress = Ensemble.peerAddress(address);
         return configured != null && peerAddress.equalsIgnoreCase(Ensemble.peerAddress(configured))
                 || reached.containsKey(peerAddress.toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the hashes with those of any newly reached addresses appended. */
+    List<Integer> addedTo(List<Integer> hashes) {
+        if (reached.isEmpty()) {
+            return hashes;
+        }
+        List<Integer> all = Stream.concat(
+                        hashes.stream(), reached.values().stream().map(MembershipReport::hash))
+                .distinct()
+                .toList();
+        return all.subList(Math.max(0, all.size() - REACHED_MAX), all.size());
     }
 
     /** The addresses at which other peers have reached this one, as {@code HOST:PEERPORT:CLIENTPORT}. */

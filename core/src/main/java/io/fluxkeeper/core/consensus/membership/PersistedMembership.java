@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus.membership;
 import io.fluxkeeper.core.PeerId;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param supersededBy the newest configuration with which the ensemble has continued without this peer; see {@link Supersession}
  * @param displaced the configuration that this peer had before the forced one of another peer; null if there is none
  * @param logOrigin the generation that this peer's log belongs to
+ * @param reachedAt the hashes of the other addresses at which peers have reached this one, oldest first; see {@link OwnAddresses}
  */
 public record PersistedMembership(
         @Nullable JointConfig members,
@@ -33,12 +35,14 @@ public record PersistedMembership(
         long syncedBallot,
         @Nullable VoterSet supersededBy,
         @Nullable DisplacedConfig displaced,
-        LogOrigin logOrigin) {
+        LogOrigin logOrigin,
+        List<Integer> reachedAt) {
     public static final PersistedMembership NONE = new PersistedMembership(
-            null, BootHistory.NONE, new TreeMap<>(), false, false, 0, null, null, LogOrigin.CURRENT);
+            null, BootHistory.NONE, new TreeMap<>(), false, false, 0, null, null, LogOrigin.CURRENT, List.of());
 
     public PersistedMembership {
         met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
+        reachedAt = List.copyOf(reachedAt);
     }
 
     public PersistedMembership with(@Nullable JointConfig newMembers) {
@@ -53,7 +57,8 @@ public record PersistedMembership(
                         syncedBallot,
                         supersededBy,
                         displaced,
-                        logOrigin);
+                        logOrigin,
+                        reachedAt);
     }
 
     /** Uses the configured peers as the initial configuration, unless a configuration is already known. */
@@ -63,14 +68,32 @@ public record PersistedMembership(
 
     public PersistedMembership with(BootHistory newBoots) {
         return new PersistedMembership(
-                members, newBoots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, logOrigin);
+                members,
+                newBoots,
+                met,
+                lossAccepted,
+                hasMemberList,
+                syncedBallot,
+                supersededBy,
+                displaced,
+                logOrigin,
+                reachedAt);
     }
 
     public PersistedMembership withLossAccepted(boolean accepted) {
         return accepted == lossAccepted
                 ? this
                 : new PersistedMembership(
-                        members, boots, met, accepted, hasMemberList, syncedBallot, supersededBy, displaced, logOrigin);
+                        members,
+                        boots,
+                        met,
+                        accepted,
+                        hasMemberList,
+                        syncedBallot,
+                        supersededBy,
+                        displaced,
+                        logOrigin,
+                        reachedAt);
     }
 
     /** Whether a member list is stored and {@code self} needs other voters to form a quorum. */
@@ -97,12 +120,30 @@ public record PersistedMembership(
         return hasMemberList
                 ? this
                 : new PersistedMembership(
-                        members, boots, met, lossAccepted, true, syncedBallot, supersededBy, displaced, logOrigin);
+                        members,
+                        boots,
+                        met,
+                        lossAccepted,
+                        true,
+                        syncedBallot,
+                        supersededBy,
+                        displaced,
+                        logOrigin,
+                        reachedAt);
     }
 
     public PersistedMembership withSyncedBallot(long ballot) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, ballot, supersededBy, displaced, logOrigin);
+                members,
+                boots,
+                met,
+                lossAccepted,
+                hasMemberList,
+                ballot,
+                supersededBy,
+                displaced,
+                logOrigin,
+                reachedAt);
     }
 
     public PersistedMembership met(PeerId peer, Boot boot) {
@@ -112,21 +153,71 @@ public record PersistedMembership(
         TreeMap<PeerId, Boot> next = new TreeMap<>(met);
         next.put(peer, boot);
         return new PersistedMembership(
-                members, boots, next, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, logOrigin);
+                members,
+                boots,
+                next,
+                lossAccepted,
+                hasMemberList,
+                syncedBallot,
+                supersededBy,
+                displaced,
+                logOrigin,
+                reachedAt);
     }
 
     PersistedMembership withSupersededBy(VoterSet successor) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, syncedBallot, successor, displaced, logOrigin);
+                members,
+                boots,
+                met,
+                lossAccepted,
+                hasMemberList,
+                syncedBallot,
+                successor,
+                displaced,
+                logOrigin,
+                reachedAt);
     }
 
     public PersistedMembership withDisplaced(@Nullable DisplacedConfig config) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, config, logOrigin);
+                members,
+                boots,
+                met,
+                lossAccepted,
+                hasMemberList,
+                syncedBallot,
+                supersededBy,
+                config,
+                logOrigin,
+                reachedAt);
     }
 
     public PersistedMembership withLogOrigin(LogOrigin origin) {
         return new PersistedMembership(
-                members, boots, met, lossAccepted, hasMemberList, syncedBallot, supersededBy, displaced, origin);
+                members,
+                boots,
+                met,
+                lossAccepted,
+                hasMemberList,
+                syncedBallot,
+                supersededBy,
+                displaced,
+                origin,
+                reachedAt);
+    }
+
+    public PersistedMembership withReachedAt(List<Integer> hashes) {
+        return new PersistedMembership(
+                members,
+                boots,
+                met,
+                lossAccepted,
+                hasMemberList,
+                syncedBallot,
+                supersededBy,
+                displaced,
+                logOrigin,
+                hashes);
     }
 }

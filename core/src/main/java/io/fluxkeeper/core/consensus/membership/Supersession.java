@@ -38,10 +38,18 @@ public final class Supersession {
      * A rejection, and the rejected peer's situation.
      *
      * @param linked whether the two peers have a link by now
-     * @param atOwnAddress see {@link MembershipReport#listsAtOwnAddress}
+     * @param agreeing the members that both peers list at the same address
+     * @param reachedBefore see {@link VoterTracker#wasReachedAsListedIn}. That address may since lead to another machine, so this counts
+     *     only against a provisional generation
+     * @param serves whether the peer serves, or is connected to a majority that does
      */
     public record Rejection(
-            PeerId from, MembershipReport report, boolean atOwnAddress, boolean linked, boolean serves) {}
+            PeerId from,
+            VoterSet voters,
+            Set<PeerId> agreeing,
+            boolean reachedBefore,
+            boolean linked,
+            boolean serves) {}
 
     public Supersession(PeerId self, int timeoutTicks) {
         this.self = self;
@@ -50,7 +58,7 @@ public final class Supersession {
 
     /** Returns the configuration that the peer must record as its successor; null if there is none. */
     public @Nullable VoterSet onRejection(Rejection rejection, KnownGeneration known, long now) {
-        VoterSet voters = rejection.report().voters();
+        VoterSet voters = rejection.voters();
         if (!voters.isForced()
                 && voters.peers().contains(rejection.from())
                 && (reportedCommit == null || voters.isNewerThan(reportedCommit))) {
@@ -61,23 +69,22 @@ public final class Supersession {
             return null;
         }
         if (!voters.isForced()) {
-            return rejection.atOwnAddress() ? null : voters;
+            return rejection.agreeing().contains(self) ? null : voters;
         }
         // A peer that has just started waits for the link, or it could elect a leader first and overrule the recovery.
-        if (!rejection.serves() || !mayLink(rejection, members.quorum())) {
+        if (!rejection.serves() || !willLink(rejection, members.quorum())) {
             unconfirmed = voters;
             reportedUntil = now + timeoutTicks;
         }
         return null;
     }
 
-    /**
-     * Whether the peer of a forced configuration still lists this peer or a quorum, so that {@link ForcedConfigResolver} will decide.
-     * Only ids count, because an unknown address may be another spelling of a known one.
-     */
-    private boolean mayLink(Rejection rejection, Quorum quorum) {
-        Set<PeerId> listed = rejection.report().addresses().keySet();
-        return listed.contains(self) || quorum.isReachedWhere(id -> id.equals(rejection.from()) || listed.contains(id));
+    /** If a quorum still links with the peer of a forced configuration, {@link ForcedConfigResolver} decides. */
+    private boolean willLink(Rejection rejection, Quorum quorum) {
+        return rejection.reachedBefore()
+                || rejection.agreeing().contains(self)
+                || quorum.isReachedWhere(id ->
+                        id.equals(rejection.from()) || rejection.agreeing().contains(id));
     }
 
     /** From now on, {@link ForcedConfigResolver} decides on that peer's forced configuration. */

@@ -312,6 +312,28 @@ public final class VoterTracker {
         ensemble.publish(hearsay || awaitsMemberList() ? null : committed);
     }
 
+    /** Stores the addresses at which this peer has been reached, once it belongs to an ensemble. */
+    public void rememberOwnAddresses(Callbacks callbacks) {
+        List<Integer> reached = ensemble.ownAddresses().addedTo(persisted.reachedAt());
+        if (persisted.members() != null && !reached.equals(persisted.reachedAt())) {
+            change(persisted.withReachedAt(reached), callbacks);
+        }
+    }
+
+    /** Whether the report lists this peer at an address that has led to it, perhaps before a restart. */
+    public boolean wasReachedAsListedIn(MembershipReport report) {
+        Integer listed = report.addresses().get(ensemble.self());
+        return listed != null && persisted.reachedAt().contains(listed);
+    }
+
+    /** Whether a connected peer serves under a configuration that was not forced. */
+    public boolean isLinkedWithServingMajority() {
+        return received.values().stream().anyMatch(state -> {
+            JointConfig theirs = state.members();
+            return state.serves() && theirs != null && !theirs.committed().isForced();
+        });
+    }
+
     /** See {@link PersistedMembership#supersededBy}. */
     public @Nullable VoterSet supersededBy() {
         return persisted.supersededBy();

@@ -79,10 +79,10 @@ class AddressBookTest {
         MembershipReport report =
                 new MembershipReport(VoterSet.initial(LIST.voters()), new TreeMap<>(Map.of(SELF, OUTSIDE.hashCode())));
         book.announced(OTHER, new AddressAnnouncement("a:1:2", Zxid.ZERO, LIST));
-        assertThat(report.listsAtOwnAddress(ensemble)).isFalse();
+        assertThat(report.membersInCommonWith(ensemble)).isEmpty();
 
         book.called(OTHER, "192.0.2.2:81");
 
-        assertThat(report.listsAtOwnAddress(ensemble)).isTrue();
+        assertThat(report.membersInCommonWith(ensemble)).containsExactly(SELF);
     }
 }
