@@ -36,6 +36,8 @@ public final class Scrubber {
     /** The current phase; null between passes. */
     private @Nullable Phase phase;
 
+    private boolean passDue;
+
     /**
      * Creates an idle scrubber.
      *
@@ -51,16 +53,20 @@ public final class Scrubber {
     }
 
     /**
-     * Checks for deleted data files, which is much cheaper than a full scrub pass.
-     *
-     * @return whether a file has vanished; if so, a pass should start at once to find the missing blobs
+     * Whether a new pass should start without the usual pause. That is the case if a file has vanished since the last
+     * pass began, or if that pass missed blobs because the state file was replaced before it had read all rows.
      */
-    public boolean findVanishedFiles() throws IOException {
+    public boolean isPassDue() {
+        return passDue && phase == null;
+    }
+
+    /** Checks for deleted data files, which is much cheaper than a full scrub pass. */
+    public void findVanishedFiles() throws IOException {
         List<String> vanished = values.findVanished();
         vanished.forEach(name -> findings.accept("The data file " + name
                 + " has been deleted; fetching the znode data that it held from the other peers."
                 + " Exclude the data directory from cleanup jobs"));
-        return !vanished.isEmpty();
+        passDue |= !vanished.isEmpty();
     }
 
     /**
@@ -69,9 +75,11 @@ public final class Scrubber {
      * @return the approximate number of bytes read
      */
     public long step(StateStore inUse) throws IOException {
-        Phase current = phase == null ? new Rows(inUse) : phase;
-        phase = current;
-        return current.step(inUse);
+        if (phase == null) {
+            passDue = false;
+            phase = new Rows(inUse);
+        }
+        return phase.step(inUse);
     }
 
     /** Abandons the current pass, and verifies the state file's rows for as long as there is time. */
@@ -118,6 +126,7 @@ public final class Scrubber {
         @SuppressWarnings("ReferenceEquality")
         public long step(StateStore inUse) throws IOException {
             if (inUse != store) { // a snapshot has replaced the store
+                passDue = true;
                 end(List.of());
                 return 0;
             }
@@ -127,7 +136,9 @@ public final class Scrubber {
                 Throwable cause = damage instanceof UncheckedIOException ? damage.getCause() : damage;
                 if (cause instanceof DamagedStateException || cause instanceof MalformedBytesException) {
                     store.reportDamage(String.valueOf(cause.getMessage()));
-                } // otherwise the file is being replaced
+                } else { // the file is being rewritten
+                    passDue = true;
+                }
                 end(blobRefs.sortedSoFar());
                 return 0;
             }

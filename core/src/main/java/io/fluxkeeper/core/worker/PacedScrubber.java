@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.worker;
 
 import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.store.StateStore;
 import java.io.IOException;
@@ -18,9 +19,6 @@ final class PacedScrubber {
     private long stepAtNanos;
     private long fileCheckAtNanos;
 
-    /** Whether the next pass should start early, because a file has vanished since the last pass began. */
-    private boolean passDue;
-
     PacedScrubber(BackgroundPace pace, BlobFiles blobs, StoreWorker.Settings settings, StoreHost host) {
         this.pace = pace;
         this.settings = settings;
@@ -32,18 +30,20 @@ final class PacedScrubber {
     }
 
     /** Does what is due, and returns the time after which to call again. That is 0 after any work, which may have found damage. */
-    long advance(StateStore store) throws IOException {
+    long advance(SelfRepairingStore store) throws IOException {
         long now = pace.now();
         boolean checksFiles = now - fileCheckAtNanos >= 0;
         if (checksFiles) {
             fileCheckAtNanos = now + FILE_CHECK_NANOS;
-            passDue |= isEnabled() && scrubber.findVanishedFiles();
+            if (isEnabled()) {
+                scrubber.findVanishedFiles();
+            }
             checkForDeletion(store);
         }
-        if (isEnabled() && (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass())) {
+        // An early pass waits for a rewrite, during which it could not read the rows that name the blobs.
+        if (isEnabled() && (now - stepAtNanos >= 0 || scrubber.isPassDue() && !store.isRewriting())) {
             long wait = pace.reserveStep();
             if (wait == 0) {
-                passDue &= scrubber.isInPass();
                 step(store);
                 return 0;
             }

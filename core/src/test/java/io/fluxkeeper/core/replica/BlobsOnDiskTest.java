@@ -28,12 +28,14 @@ import io.fluxkeeper.core.protocol.RecipeOperation.Disposition;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.repair.RewriteProgress;
 import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.session.SettingDefinition;
+import io.fluxkeeper.core.state.StateSlice;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
@@ -42,16 +44,21 @@ import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.BlobStateStores;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
+import io.fluxkeeper.core.worker.StoreHost;
+import io.fluxkeeper.core.worker.StoreWorker;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -552,6 +559,87 @@ class BlobsOnDiskTest {
         overwriteAll();
         scrub();
         assertThat(damage.count(BlobCondition.DAMAGED)).isZero();
+    }
+
+    @Test
+    void aDeletedBlobIsFoundAsSoonAsTheStateFileHasBeenRewritten() throws IOException {
+        WorkerHost host = new WorkerHost();
+        StoreWorker worker = new StoreWorker(
+                peer.recovered.store(),
+                peer.recovered.stores(),
+                peer.recovered.values(),
+                new StoreWorker.Settings(1 << 20, TimeUnit.SECONDS.toNanos(10), TimeUnit.DAYS.toNanos(1), 8 << 20),
+                0,
+                host);
+        worker.store().reportDamage("a test says so");
+        files.delete(filesWith(written.get("/kept-3")).get(0));
+        host.runAMinute(worker);
+        assertThat(worker.store().isRewriting()).isTrue();
+        assertThat(host.passes)
+                .as("the scrubber does not spin during the rewrite")
+                .isLessThan(2);
+
+        while (!host.wanted.isEmpty()) {
+            worker.store().accept(peer.recovered.state().slice(host.wanted.remove(), 100));
+        }
+        host.runAMinute(worker);
+
+        assertThat(worker.store().isRewriting()).isFalse();
+        assertThat(peer.recovered.values().damage().conditionOf(nameOf("/kept-3")))
+                .isEqualTo(BlobCondition.DAMAGED);
+        assertThat(host.passes).as("a complete pass is not repeated").isLessThan(3);
+    }
+
+    /** Gives a worker virtual time, and collects the rows that its rewrite requests. */
+    private static final class WorkerHost implements StoreHost {
+        final ArrayDeque<StateSlice.Position> wanted = new ArrayDeque<>();
+        int passes;
+        private long millis;
+
+        void runAMinute(StoreWorker worker) throws IOException {
+            for (int i = 0; i < 600; i++) {
+                millis += 100;
+                worker.runDueWork();
+            }
+        }
+
+        @Override
+        public long nanoTime() {
+            return TimeUnit.MILLISECONDS.toNanos(millis);
+        }
+
+        @Override
+        public long timeOfDayMillis() {
+            return millis;
+        }
+
+        @Override
+        public long spareDiskBytes() {
+            return 1 << 30;
+        }
+
+        @Override
+        public void submit(ReplicaInput input) {
+            if (input instanceof ReplicaInput.StoreRewriting rewriting) {
+                Optional.ofNullable(rewriting.progress())
+                        .map(RewriteProgress::wanted)
+                        .ifPresent(wanted::add);
+            }
+        }
+
+        @Override
+        public void onScrubStep(long durationNanos, long bytes, boolean endsPass) {
+            passes += endsPass ? 1 : 0;
+        }
+
+        @Override
+        public void info(String message) {}
+
+        @Override
+        public void warn(String message) {}
+
+        @Override
+        public void error(String message) {}
     }
 
     private List<String> scrub() throws IOException {
