@@ -91,7 +91,6 @@ final class Corruption {
         }
     }
 
-    /** A scrubber pass finds no blobs while the state file is being rewritten. A real peer repeats the pass later. */
     private void awaitCheckpoints() {
         await(
                 "a quiet moment",
@@ -123,7 +122,10 @@ final class Corruption {
     private void scrubbed() throws IOException {
         damageAllButOneCopy();
         for (SimulatedPeer peer : simulation.peers()) {
-
+            // A pass finds no blobs during a rewrite, so the worker repeats it afterwards.
+            await(
+                    peer.id + " finishes its rewrite",
+                    () -> !peer.transfers().store().isRewriting());
             peer.transfers().scrub();
         }
         requireRepairedUnread();
