@@ -1,9 +1,12 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
@@ -13,11 +16,14 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Kills all peers under load and damages their state files and journals, leaving one intact copy of each row and entry.
@@ -219,7 +225,8 @@ final class MajorityDamage {
     }
 
     /**
-     * Reverts a bit flip that would destroy the last copy of an entry, or the header that marks the end of the journal.
+     * Reverts a bit flip that would destroy the last copy of an entry, the header that marks the end of the journal, or
+     * the last copy of a vote that a quorum needs.
      */
     private void damageJournal(SimulatedPeer peer, List<SimulatedPeer> peers) throws IOException {
         FaultyFiles files = peer.disk().files();
@@ -234,7 +241,9 @@ final class MajorityDamage {
             int position = random.nextInt(used);
             int bit = random.nextInt(8);
             files.flipBit(segment, position, bit);
-            if (allEntries(peers).equals(before) && isEndKnown(AcknowledgedLog.read(files, peer.id))) {
+            if (allEntries(peers).equals(before)
+                    && isEndKnown(AcknowledgedLog.read(files, peer.id))
+                    && canQuorumRestoreVotes(peers)) {
                 peer.event(position, () -> "'s disk: " + segment + " has a bit flipped at " + position);
             } else {
                 files.flipBit(segment, position, bit);
@@ -247,6 +256,36 @@ final class MajorityDamage {
         return log.isEndKnown() && (simulation.algorithm() == Algorithm.ZAB || log.highestVote() != null);
     }
 
+    /**
+     * Under Multi-Paxos, a vote in an older ballot is no copy of a lost vote, because it may be for another value. One
+     * peer may lose a vote for good if the others can elect a leader without it.
+     */
+    private boolean canQuorumRestoreVotes(List<SimulatedPeer> peers) throws IOException {
+        List<DurableRecord> records = new ArrayList<>();
+        for (SimulatedPeer peer : peers) {
+            records.addAll(recordsOf(peer));
+        }
+        List<PeerId> lacking = new ArrayList<>();
+        for (SimulatedPeer peer : peers) {
+            if (lacksAVote(AcknowledgedLog.read(peer.disk().files(), peer.id), records)) {
+                lacking.add(peer.id);
+            }
+        }
+        return lacking.size() <= 1 && lacking.stream().allMatch(simulation::canSpare);
+    }
+
+    private static boolean lacksAVote(AcknowledgedLog log, List<DurableRecord> records) {
+        Set<Zxid> copies = new TreeSet<>();
+        for (DurableRecord record : records) {
+            if (record instanceof DurableRecord.Accepted vote && vote.ballot() == log.promised()) {
+                copies.add(vote.slot());
+            }
+        }
+        Zxid highest = Objects.requireNonNullElse(log.highestVote(), Zxid.ZERO);
+        return Stream.iterate(AcceptedTail.next(log.last()), slot -> !slot.isAfter(highest), AcceptedTail::next)
+                .anyMatch(slot -> log.voteFor(slot) == null && !copies.contains(slot));
+    }
+
     private static Set<Zxid> allEntries(List<SimulatedPeer> peers) throws IOException {
         Set<Zxid> all = new TreeSet<>();
         for (SimulatedPeer peer : peers) {
@@ -257,11 +296,17 @@ final class MajorityDamage {
 
     private static TreeSet<Zxid> entriesOf(SimulatedPeer peer) throws IOException {
         TreeSet<Zxid> zxids = new TreeSet<>();
-        for (String segment : JournalScan.segments(peer.disk().files())) {
-            JournalScan.decode(JournalScan.entries(peer.disk().files(), segment, peer.id, Zxid.ZERO, ANY))
-                    .forEach(record -> zxids.add(JournalScan.zxidOf(record)));
-        }
+        recordsOf(peer).forEach(record -> zxids.add(JournalScan.zxidOf(record)));
         return zxids;
+    }
+
+    private static List<DurableRecord> recordsOf(SimulatedPeer peer) throws IOException {
+        List<DurableRecord> records = new ArrayList<>();
+        for (String segment : JournalScan.segments(peer.disk().files())) {
+            records.addAll(
+                    JournalScan.decode(JournalScan.entries(peer.disk().files(), segment, peer.id, Zxid.ZERO, ANY)));
+        }
+        return records;
     }
 
     private void awaitHealed() {
