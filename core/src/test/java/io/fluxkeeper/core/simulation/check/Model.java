@@ -142,6 +142,7 @@ public final class Model {
         return containersDeleted;
     }
 
+    /** The number of transactions that have given up a part of the change log or the undo log, other than purged records. */
     public int truncations() {
         return truncations;
     }
@@ -271,7 +272,8 @@ public final class Model {
         if (body instanceof Transaction.TruncateChangeLog
                 || body instanceof Transaction.ShrinkUndoLog
                 || body instanceof Transaction.ReplaceUndoBlock) {
-            truncations++;
+            boolean erasesPurged = body instanceof Transaction.ReplaceUndoBlock replace && replace.kept() != null;
+            truncations += erasesPurged ? 0 : 1;
             return new Executed(entry, transaction, null, true, null, false, false, List.of());
         }
         if (body instanceof Transaction.Claim claim) {
