@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.repair.SelfRepairingStore;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.simulation.check.Call;
 import io.fluxkeeper.core.simulation.check.Violation;
@@ -125,9 +126,10 @@ final class DamageWithoutQuorum {
     /** The peer must complete its new state file before it stops, or it would start without a vote. */
     private void restartGracefully(SimulatedPeer peer) {
         peer.trying(peer.transfers()::scrub);
+        SelfRepairingStore store = peer.transfers().store();
         await(
-                "the block is missed",
-                () -> !peer.transfers().store().missingBlocks().isEmpty());
+                "the block is missed, or rewritten from memory",
+                () -> !store.missingBlocks().isEmpty() || !store.isDamaged());
         peer.stopInOrder();
         await("the isolated peer stops", () -> !peer.isStopping());
         await("it starts again", peer::isUp);
