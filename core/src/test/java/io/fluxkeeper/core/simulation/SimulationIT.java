@@ -6,17 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.simulation.Simulation.Result;
+import io.fluxkeeper.core.simulation.SimulationRun.Totals;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs whole ensembles under network, disk and process faults, and checks every reply to a client; see
@@ -28,153 +30,37 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationIT {
     private static final String CONSENSUS = "zab";
 
-    @Test
-    void invariantsHoldUnderZab() throws InterruptedException {
-        new SimulationRun(CONSENSUS, false, totals -> {}).run(1, 300);
-    }
-
-    @Test
-    void invariantsHoldUnderMultiPaxos() throws InterruptedException {
-        new SimulationRun("multi-paxos", false, totals -> {}).run(1, 50);
-    }
-
-    /**
-     * Rolling upgrades and downgrades, while the semantics version rises, settings change, and containers are created
-     * and deleted.
-     */
+    /** The totals show that each scenario has had its effect under each algorithm. */
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void invariantsHoldAcrossAnUpgrade(String consensus) throws InterruptedException {
-        long containersDeleted = 0;
-        // Only one run in ten lasts long enough after the upgrade to delete a container.
-        for (long first = Scenario.UPGRADES.firstSeed() + 1;
-                containersDeleted == 0 && first < Scenario.UPGRADES.firstSeed() + 150;
-                first += 15) {
-            containersDeleted = new SimulationRun(consensus, false, each -> {})
-                    .run(first, first + 14)
-                    .containersDeleted();
-        }
-        assertThat(containersDeleted).isPositive();
+    @CsvSource({"zab, 40000000", "multi-paxos, 40000150"})
+    void invariantsHoldWhenScenariosMeet(String consensus, long first) throws InterruptedException {
+        List<Result> results = new SimulationRun(consensus, false, each -> {}).results(first, first + 139);
+
+        assertThat(Scenario.values())
+                .allMatch(scenario -> totalsOf(results, scenario).seeds() > 0);
+        assertThat(totalsOf(results, Scenario.UPGRADES).containersDeleted()).isPositive();
+        Totals mistakes = totalsOf(results, Scenario.OPERATOR_MISTAKES, Scenario.MEMBERSHIP_CHANGES);
+        assertThat(mistakes.memberSets()).isGreaterThan(mistakes.seeds());
+        assertThat(mistakes.restored()).isPositive();
+        Totals changes = totalsOf(results, Scenario.MEMBERSHIP_CHANGES, Scenario.OPERATOR_MISTAKES);
+        assertThat(changes.memberSets()).isGreaterThan(2 * changes.seeds());
+        Totals acls = totalsOf(results, Scenario.ACLS);
+        assertThat(acls.denied()).isPositive();
+        assertThat(acls.expired()).isPositive();
+        assertThat(totalsOf(results, Scenario.UNSAFE_RECOVERIES, Scenario.LOST_ROW)
+                        .wentAlone())
+                .isPositive();
+        assertThat(totalsOf(results, Scenario.LOST_ROW, Scenario.UNSAFE_RECOVERIES)
+                        .wentAlone())
+                .isPositive();
     }
 
-    /** Peers are started with incomplete peer lists, or from an old backup. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void operatorMistakesLoseNoData(String consensus) throws InterruptedException {
-        SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.OPERATOR_MISTAKES.firstSeed() + 1, Scenario.OPERATOR_MISTAKES.firstSeed() + 30);
-        assertThat(totals.memberSets()).isGreaterThan(totals.seeds());
-        assertThat(totals.restored()).isPositive();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void unsafeRecoveryLosesNoMoreThanTheOperatorAccepts(String consensus) throws InterruptedException {
-        SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.UNSAFE_RECOVERIES.firstSeed() + 1, Scenario.UNSAFE_RECOVERIES.firstSeed() + 5);
-        assertThat(totals.wentAlone()).isPositive();
-    }
-
-    /** ACLs change while clients read, and some znodes have a TTL. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void revokedAccessNeverExposesData(String consensus) throws InterruptedException {
-        SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.ACLS.firstSeed() + 1, Scenario.ACLS.firstSeed() + 15);
-        assertThat(totals.denied()).isPositive();
-        assertThat(totals.expired()).isPositive();
-    }
-
-    /** Clients create parents, delete subtrees and send conditional writes. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void invariantsHoldWithRichWrites(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, totals -> {})
-                .run(Scenario.RICH_WRITES.firstSeed() + 1, Scenario.RICH_WRITES.firstSeed() + 12);
-    }
-
-    /** An operator removes and adds peers, and moves them. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void invariantsHoldDuringMembershipChanges(String consensus) throws InterruptedException {
-        SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.MEMBERSHIP_CHANGES.firstSeed() + 1, Scenario.MEMBERSHIP_CHANGES.firstSeed() + 12);
-        assertThat(totals.memberSets()).isGreaterThan(2 * totals.seeds());
-    }
-
-    /** The state files and journals of a majority, or of all peers, are damaged at once. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void repairIsAutomaticWhileEachRowAndEntryHasAnIntactCopy(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.MAJORITY_DAMAGE.firstSeed() + 1, Scenario.MAJORITY_DAMAGE.firstSeed() + 20);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void aRowWithoutAnIntactCopyIsLostOnlyIfTheOperatorAcceptsIt(String consensus) throws InterruptedException {
-        SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.LOST_ROW.firstSeed() + 1, Scenario.LOST_ROW.firstSeed() + 12);
-        assertThat(totals.wentAlone()).isPositive();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void runningPeersReplaceTheirDamagedStateFiles(String consensus) throws InterruptedException {
-        for (long first : List.of(
-                Scenario.RUNNING_DAMAGE.firstSeed(),
-                Scenario.BLOBS.firstSeed() + Scenario.RUNNING_DAMAGE.firstSeed())) {
-            new SimulationRun(consensus, false, each -> {}).run(first + 1, first + 8);
-        }
-    }
-
-    /** The quorum needs a snapshot from a peer whose undo log, change log or old blob is damaged. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void aMajorityWithIntactCurrentDataServes(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.DAMAGE_WITHOUT_QUORUM.firstSeed(), Scenario.DAMAGE_WITHOUT_QUORUM.firstSeed() + 5);
-    }
-
-    /** The ensemble is bootstrapped from a backup that some of its peers have. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void restoredBackupIsNeverLost(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.RESTORES.firstSeed() + 1, Scenario.RESTORES.firstSeed() + 20);
-    }
-
-    /** An operator renumbers all peers, starts copies at other addresses, and leaves stale flags. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void conflictingFlagsAndMemberListNeverSplitTheEnsemble(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.RELOCATIONS.firstSeed() + 1, Scenario.RELOCATIONS.firstSeed() + 12);
-    }
-
-    /** Repeats the other kinds of run with blobs, which are stored in the journal, read from it and compacted. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void largeValuesAreNeverLost(String consensus) throws InterruptedException {
-        for (long kind = 0; kind <= Scenario.MEMBERSHIP_CHANGES.firstSeed(); kind += Scenario.UPGRADES.firstSeed()) {
-            long first = Scenario.BLOBS.firstSeed() + kind + 1;
-            new SimulationRun(consensus, false, each -> {}).run(first, first + 3);
-        }
-    }
-
-    /** Repeats other kinds of run with locks, queues, counters, purges, reads of the past and read-only connections. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void invariantsHoldWithRecipes(String consensus) throws InterruptedException {
-        for (long kind : List.of(
-                Scenario.UPGRADES.firstSeed(),
-                Scenario.DAMAGE_WITHOUT_QUORUM.firstSeed(),
-                Scenario.MEMBERSHIP_CHANGES.firstSeed(),
-                Scenario.RESTORES.firstSeed(),
-                Scenario.BLOBS.firstSeed() + Scenario.RUNNING_DAMAGE.firstSeed())) {
-            long first = Scenario.RECIPES.firstSeed() + kind + 1;
-            new SimulationRun(consensus, false, each -> {}).run(first, first + 1);
-        }
+    /** @param without other scenarios that could have the same effect */
+    private static Totals totalsOf(List<Result> results, Scenario with, Scenario... without) {
+        return Totals.of(results.stream()
+                .filter(result -> Scenarios.of(result.seed()).has(with))
+                .filter(result -> Stream.of(without).noneMatch(Scenarios.of(result.seed())::has))
+                .toList());
     }
 
     @Test
@@ -195,26 +81,10 @@ class SimulationIT {
         assertThat(missing).isEmpty();
     }
 
-    /** Links stall or trickle in one direction while the clients only send heartbeats. */
     @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void aConfirmedLeaseIsNeverCutShort(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.STALLED_LINKS.firstSeed(), Scenario.STALLED_LINKS.firstSeed() + 5);
-    }
-
-    /** After the faults, some links stay down. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void writesCommitWheneverOneVoterReachesAQuorum(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, false, each -> {})
-                .run(Scenario.LASTING_PARTITIONS.firstSeed(), Scenario.LASTING_PARTITIONS.firstSeed() + 30);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void twoRunsOfASeedAreTheSame(String consensus) throws InterruptedException {
-        new SimulationRun(consensus, true, totals -> {}).run(301, 320);
+    @CsvSource({"zab, 40000140", "multi-paxos, 40000290"})
+    void twoRunsOfASeedAreTheSame(String consensus, long first) throws InterruptedException {
+        new SimulationRun(consensus, true, totals -> {}).run(first, first + 9);
     }
 
     /** Regression seeds: each exposed a bug in the product or in the simulation. */
@@ -248,7 +118,10 @@ class SimulationIT {
         "multi-paxos, 13000320",
         "multi-paxos, 13000359",
         "multi-paxos, 15500204",
-        "multi-paxos, 28000227"
+        "multi-paxos, 28000227",
+        "multi-paxos, 40000036",
+        "multi-paxos, 40000485",
+        "multi-paxos, 40000977"
     })
     void regressionSeedsPass(String consensus, long seed) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(seed, seed);
