@@ -15,6 +15,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +66,8 @@ final class CatchUp {
     /** The reason for the last failure of {@link #reserve}: either no demand or no send budget. */
     private End shortage = End.AWAITS_DEMAND;
 
-    /** The path of the last znode sent, in UTF-8. Computed lazily. */
-    private byte @Nullable [] shownBytes;
+    /** {@link Subscription#scanned} in UTF-8. Computed lazily. */
+    private byte @Nullable [] scannedBytes;
 
     /**
      * The path of the first znode whose data is too large for a watch item; null if there is none. Once this is set,
@@ -272,6 +273,13 @@ final class CatchUp {
             if (visibility == Visibility.HIDDEN) {
                 continue;
             }
+            if (visibility != Visibility.RESET && isAmongSkippedZnodes(block)) {
+                // A client resumes behind the last znode sent, so it would miss later changes of this one.
+                if (tree.get(block.withoutData().path().value()) != null) {
+                    setScannedPath(subscription.shown);
+                }
+                continue;
+            }
             if (waitingAs != null) {
                 add(block, waitingAt, waitingAs, waitingOrdinal, false, history);
             }
@@ -319,7 +327,7 @@ final class CatchUp {
 
     /**
      * Whether the changed znode is within the watch's scope. While the cursor is sending the current state, only the
-     * znodes that it has already sent count as in scope.
+     * znodes that it has already passed count as in scope.
      */
     private boolean isInScope(BlockReader change) {
         int at = change.pathAt();
@@ -329,14 +337,29 @@ final class CatchUp {
                 && !(change.type() == ChangeType.ACL_CHANGED && interest.isTop(change.bytes(), at, length))) {
             return false;
         }
-        String shown = subscription.shown;
-        if (!subscription.sendingState || shown == null) {
+        String scanned = subscription.scanned;
+        if (!subscription.sendingState || scanned == null) {
             return !subscription.sendingState;
         }
-        if (shownBytes == null) {
-            shownBytes = shown.getBytes(StandardCharsets.UTF_8);
+        if (scannedBytes == null) {
+            scannedBytes = scanned.getBytes(StandardCharsets.UTF_8);
         }
-        return WatchFilter.compare(change.bytes(), at, length, shownBytes) <= 0;
+        return WatchFilter.compare(change.bytes(), at, length, scannedBytes) <= 0;
+    }
+
+    /** Whether a change in scope lies behind the last znode sent. Such a znode must be sent as part of the state. */
+    private boolean isAmongSkippedZnodes(BlockReader change) {
+        String shown = subscription.shown;
+        if (Objects.equals(shown, subscription.scanned)) {
+            return false;
+        }
+        return shown == null
+                || WatchFilter.compare(
+                                change.bytes(),
+                                change.pathAt(),
+                                change.pathLength(),
+                                shown.getBytes(StandardCharsets.UTF_8))
+                        > 0;
     }
 
     private void dryRun(Change change) {
@@ -380,7 +403,7 @@ final class CatchUp {
         }
         if (next.equals(top) && !subscription.interest.includesWatchedZnode()
                 || !subscription.aclFilter.allows(znode.acl())) {
-            setLastSentPath(next);
+            setScannedPath(next);
             return true;
         }
         if (!reserve(ItemSize.of(next.length(), subscription.withData ? znode.dataLength() : 0))) {
@@ -405,7 +428,7 @@ final class CatchUp {
      * could otherwise name a path inside a subtree that it may not read.
      */
     private @Nullable String nextZnodeToSend(String top) {
-        String last = subscription.shown;
+        String last = subscription.scanned;
         if (last == null) {
             return tree.next(top, null, 0);
         }
@@ -421,7 +444,12 @@ final class CatchUp {
 
     private void setLastSentPath(@Nullable String path) {
         subscription.shown = path;
-        shownBytes = null;
+        setScannedPath(path);
+    }
+
+    private void setScannedPath(@Nullable String path) {
+        subscription.scanned = path;
+        scannedBytes = null;
     }
 
     private void add(WatchItem item, ZnodePath path, byte @Nullable [] data) {

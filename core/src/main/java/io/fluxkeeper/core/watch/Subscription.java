@@ -77,7 +77,10 @@ final class Subscription {
      */
     @Nullable String shown;
 
-    /** The bytes charged to the watch memory budget for storing the path in {@link #shown}. */
+    /** The path up to which the stream has read the current state: {@link #shown}, or a later znode that it has skipped. */
+    @Nullable String scanned;
+
+    /** The bytes charged to the watch memory budget for storing the paths in {@link #shown} and {@link #scanned}. */
     long shownBytesCharged;
 
     /**

@@ -185,6 +185,7 @@ public final class Watches {
         if (request.shown() != null) {
             subscription.sendingState = true;
             subscription.shown = request.shown().value();
+            subscription.scanned = subscription.shown;
         }
         byId.put(id, subscription);
         connection.subscriptions.add(subscription);
@@ -700,8 +701,8 @@ public final class Watches {
      * be much longer than the watched path. Returns false if the budget is exhausted.
      */
     private static boolean chargeLastSentPath(Subscription subscription) {
-        String shown = subscription.shown;
-        long bytes = shown == null ? 0 : Math.max(0, WatchBudget.bytesOf(shown) - SHOWN_BYTES_FREE);
+        String skipped = Objects.equals(subscription.scanned, subscription.shown) ? null : subscription.scanned;
+        long bytes = chargeFor(subscription.shown) + chargeFor(skipped);
         long more = bytes - subscription.shownBytesCharged;
         if (more < 0) {
             subscription.connection.memory.release(-more);
@@ -710,6 +711,10 @@ public final class Watches {
         }
         subscription.shownBytesCharged = bytes;
         return true;
+    }
+
+    private static long chargeFor(@Nullable String path) {
+        return path == null ? 0 : Math.max(0, WatchBudget.bytesOf(path) - SHOWN_BYTES_FREE);
     }
 
     private void endTooLarge(ZnodePath tooLong, Subscription subscription) {

@@ -164,6 +164,40 @@ class StreamAccessTest {
         }
     }
 
+    /** A client resumes behind the last znode of the state that it has received, and hears of no deletion beyond it. */
+    @Test
+    void aZnodeThatAppearsAmongSkippedOnesIsSentAsPartOfTheState() {
+        observeUntilAnUnreadableZnodeIsSkipped();
+        scene.creates("/app/b", "/app/c");
+        scene.deletes("/app/c");
+        scene.sets("/app/a", "changed");
+        scene.demand(1, 10);
+
+        assertThat(seen(1)).containsExactly("DATA_CHANGED /app/a", "/app/b", "/app/z", "Exact");
+    }
+
+    @Test
+    void aStalledObservationNamesTheLastZnodeThatItHasSent() {
+        observeUntilAnUnreadableZnodeIsSkipped();
+        scene.sets("/app/a", "changed");
+        scene.catchUp();
+        scene.ticks(2 * WatchFixture.STALL_TICKS);
+
+        assertThat(scene.ended.get(1L).path()).isEqualTo("/app/a");
+    }
+
+    /** Leaves the subscription with demand for one item. */
+    private void observeUntilAnUnreadableZnodeIsSkipped() {
+        scene.creates("/app", "/app/a", "/app/z");
+        createClosed("/app/m");
+        scene.observe(1, "/app");
+        scene.demand(1, 3);
+        assertThat(seen(1)).containsExactly("Reset", "/app", "/app/a");
+        scene.watches.demand(1, 1);
+        scene.watches.catchUp(1);
+        assertThat(seen(1)).isEmpty();
+    }
+
     @Test
     void aWatchOfChildrenNeedsToReadTheParent() {
         scene.creates("/team", "/team/a");

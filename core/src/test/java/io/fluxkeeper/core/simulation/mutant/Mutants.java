@@ -332,8 +332,8 @@ public final class Mutants {
                     "an observation misses changes of the last znode shown",
                     "watch events, exact state, watch before data",
                     "watch/CatchUp",
-                    "length, shownBytes) <= 0",
-                    "length, shownBytes) < 0"),
+                    "length, scannedBytes) <= 0",
+                    "length, scannedBytes) < 0"),
             Mutant.of(
                     "no bound on writes under way",
                     "queue bounds",
