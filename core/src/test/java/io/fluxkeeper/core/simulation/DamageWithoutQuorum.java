@@ -103,12 +103,15 @@ final class DamageWithoutQuorum {
         return table != StateTable.VALUES;
     }
 
+    /** A peer that is rewriting its state file, as after a purge, may already have copied the block that gets damaged. */
     private void awaitCheckpoints(List<SimulatedPeer> peers) {
         await(
                 "a checkpoint",
                 () -> peers.stream()
                         .allMatch(
-                                peer -> peer.applied().equals(simulation.model().last()) && peer.checkpointIfQuiet()));
+                                peer -> peer.applied().equals(simulation.model().last())
+                                        && peer.checkpointIfQuiet()
+                                        && !peer.transfers().store().isRewriting()));
     }
 
     private static List<String> blocksOf(SimulatedPeer peer, StateTable table) {
