@@ -2,6 +2,7 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.layout.LockDirectory;
 import io.fluxkeeper.core.simulation.check.EqualDigests;
 import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.store.StateTable;
@@ -99,7 +100,11 @@ final class LostRow {
         try {
             peer.transfers().store().load((table, key, row) -> {
                 Znode znode = table == StateTable.ZNODES ? Znode.decode(row) : null;
-                if (znode != null && !znode.isEphemeral() && !znode.isContainer() && znode.ttlMillis() == null) {
+                if (znode != null
+                        && !znode.isEphemeral()
+                        && !znode.isContainer()
+                        && znode.ttlMillis() == null
+                        && !LockDirectory.isTemporary(znode.stat())) {
                     paths.add(key);
                 }
             });
