@@ -90,7 +90,7 @@ final class MajorityDamage {
             simulation.oneTick();
             simulation.faults().bringBack();
         }
-        if (areDisksSound() && !simulation.acceptedLoss().isParted()) {
+        if (areDisksSound() && haveOneHistory() && !simulation.acceptedLoss().isParted()) {
             strike();
         }
         simulation.faults().resume();
@@ -117,6 +117,11 @@ final class MajorityDamage {
         simulation.restoreMembers();
         awaitHealed();
         underRepair = false;
+    }
+
+    /** Peers that were restored at different times hold no copy of each other's state until a quorum has adopted one. */
+    private boolean haveOneHistory() {
+        return !simulation.has(Scenario.RESTORES) || simulation.model().last().isAfter(Zxid.ZERO);
     }
 
     private boolean areDisksSound() {
