@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.simulation.check.Checker;
@@ -13,6 +14,7 @@ import io.fluxkeeper.core.simulation.check.Histories;
 import io.fluxkeeper.core.simulation.check.Histories.Place;
 import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +45,9 @@ final class UnsafeRecoveries {
     private final TreeSet<PeerId> accepting = new TreeSet<>();
     private boolean parted;
     private int written;
+
+    /** A full tree refuses a create before it is logged. Only a logged write shows which history a restarted peer has. */
+    private boolean treeIsFull;
 
     UnsafeRecoveries(Simulation simulation, long seed) {
         this.simulation = simulation;
@@ -181,8 +186,10 @@ final class UnsafeRecoveries {
     private void write() {
         List<SimulatedPeer> up = simulation.peersUp();
         if (!up.isEmpty()) {
-            ClientRequest request =
-                    new ClientRequest.Create("/parted-" + ++written, new byte[8], CreateMode.PERSISTENT, null, null);
+            String path = "/parted-" + ++written;
+            ClientRequest request = treeIsFull
+                    ? new ClientRequest.Delete(ZnodePath.of(path), -1, null, null)
+                    : new ClientRequest.Create(path, new byte[8], CreateMode.PERSISTENT, null, null);
             up.get(random.nextInt(up.size()))
                     .take(new ReplicaInput.Requested(
                             0, (reply, applied) -> answered(reply), request, new byte[0], List.of()));
@@ -190,6 +197,7 @@ final class UnsafeRecoveries {
     }
 
     private void answered(ServerReply reply) {
+        treeIsFull = reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.TREE_FULL;
         simulation.trace().event("operator", written, reply::toString);
     }
 
