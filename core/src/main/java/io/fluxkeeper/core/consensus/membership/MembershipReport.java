@@ -24,18 +24,14 @@ public record MembershipReport(VoterSet voters, SortedMap<PeerId, Integer> addre
     }
 
     /**
-     * The members that the reporting peer has at our addresses, so that they are neither removed nor replaced. For this peer, every
-     * address at which it has been reached counts.
+     * The members that the reporting peer has at our addresses, so that they are neither removed nor replaced. Another address that has
+     * led to this peer does not count, because it may lead to a new machine by now.
      */
     public Set<PeerId> membersInCommonWith(Ensemble ours) {
-        Set<PeerId> common = ours.addresses().entrySet().stream()
+        return ours.addresses().entrySet().stream()
                 .filter(member -> lists(member.getKey(), member.getValue()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (ours.ownAddresses().reached().stream().anyMatch(address -> lists(ours.self(), address))) {
-            common.add(ours.self());
-        }
-        return common;
     }
 
     private boolean lists(PeerId member, String address) {

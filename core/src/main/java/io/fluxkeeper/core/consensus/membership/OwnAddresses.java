@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.consensus.membership;
 
 import io.fluxkeeper.core.PeerId;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,10 +65,5 @@ public final class OwnAddresses {
                 .distinct()
                 .toList();
         return all.subList(Math.max(0, all.size() - REACHED_MAX), all.size());
-    }
-
-    /** The addresses at which other peers have reached this one, as {@code HOST:PEERPORT:CLIENTPORT}. */
-    Collection<String> reached() {
-        return reached.values();
     }
 }

@@ -75,14 +75,13 @@ class AddressBookTest {
     }
 
     @Test
-    void aRejectionThatListsAnAddressThatHasLedHereDoesNotReplaceThisPeer() {
+    void anAddressThatHasLedHereIsNoEvidenceAgainstAFinalGeneration() {
         MembershipReport report =
                 new MembershipReport(VoterSet.initial(LIST.voters()), new TreeMap<>(Map.of(SELF, OUTSIDE.hashCode())));
         book.announced(OTHER, new AddressAnnouncement("a:1:2", Zxid.ZERO, LIST));
-        assertThat(report.membersInCommonWith(ensemble)).isEmpty();
 
         book.called(OTHER, "192.0.2.2:81");
 
-        assertThat(report.membersInCommonWith(ensemble)).containsExactly(SELF);
+        assertThat(report.membersInCommonWith(ensemble)).isEmpty();
     }
 }
