@@ -8,6 +8,7 @@ import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.MemberList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -55,6 +56,9 @@ final class LostRow {
             awaitAllServing();
             requireOnAllPeers(SILENT, before);
             return;
+        }
+        if (victim.equals(StateTable.ZNODES.storedKey(MemberList.PATH))) {
+            simulation.relocations().end(); // without the list, the flags say who the members are
         }
         SimulatedPeer chosen = peers.get(random.nextInt(peers.size()));
         if (simulation.acceptedLoss().removeStaleFlags()) { // a flag that was already used needs one start without it
