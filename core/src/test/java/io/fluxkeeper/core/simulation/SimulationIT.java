@@ -102,6 +102,8 @@ class SimulationIT {
         "zab, 8000176",
         "zab, 17000921",
         "zab, 21000298",
+        "zab, 40001733",
+        "zab, 40001764",
         "multi-paxos, 1136",
         "multi-paxos, 1304",
         "multi-paxos, 1471",
@@ -120,8 +122,11 @@ class SimulationIT {
         "multi-paxos, 15500204",
         "multi-paxos, 28000227",
         "multi-paxos, 40000036",
+        "multi-paxos, 40000324",
         "multi-paxos, 40000485",
-        "multi-paxos, 40000977"
+        "multi-paxos, 40000977",
+        "multi-paxos, 40001301",
+        "multi-paxos, 40001529"
     })
     void regressionSeedsPass(String consensus, long seed) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(seed, seed);
