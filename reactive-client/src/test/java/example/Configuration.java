@@ -1,14 +1,15 @@
 package example;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.ObserveSpec;
-import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.TypedZnode;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Prints a configuration znode, then every later version of it. */
+/** Prints the current limits, and then every change of them. */
 public final class Configuration {
+    record Limits(int requests, int connections) {}
+
     private Configuration() {}
 
     public static void main(String[] addresses) {
@@ -16,15 +17,13 @@ public final class Configuration {
                 .addresses(addresses) // "10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"
                 .sessionTimeout(Duration.ofSeconds(10))
                 .connect();
-        Flux.usingWhen(connecting, Configuration::versions, FluxkeeperClient::close)
+        Flux.usingWhen(connecting, Configuration::limits, FluxkeeperClient::close)
                 .doOnNext(System.out::println)
                 .blockLast();
     }
 
-    /** The current version and all later ones, in order; "" for a deletion. Waits while there is none. */
-    static Flux<String> versions(FluxkeeperClient client) {
-        return client.observe(ObserveSpec.znode("/config").includingData())
-                .ofType(TreeEvent.OfZnode.class)
-                .map(TreeEvent.OfZnode::text);
+    static Flux<Limits> limits(FluxkeeperClient client) {
+        TypedZnode<Limits> limits = client.at("/config").as(Limits.class);
+        return limits.values().map(stored -> stored.orElse(new Limits(100, 10))); // empty while there is no znode
     }
 }

@@ -3,9 +3,8 @@ package example;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.Revert;
-import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.TypedZnode;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.testing.FluxkeeperExtension;
@@ -32,13 +31,12 @@ class ReadmeExamplesTest {
         FluxkeeperClient client = FluxkeeperClient.builder().addresses(peers).start();
 
         // Watch: the current value, and then every change in order, across reconnects.
-        Flux<String> limits = client.observe(ObserveSpec.znode("/config/limit").includingData())
-                .ofType(TreeEvent.OfZnode.class)
-                .map(TreeEvent.OfZnode::text);
+        TypedZnode<Integer> limit = client.at("/config/limit").as(Integer.class);
+        Flux<Integer> limits = limit.values().map(stored -> stored.orElse(10));
 
         // Lock: if the lock is lost, the work is cancelled, and the fence rejects its writes.
         Mono<Void> update = DistributedLock.of("/locks/config")
-                .using(client, fence -> fence.run(multi -> multi.set("/config/limit", "0")))
+                .using(client, fence -> fence.run(multi -> multi.put("/config/limit", 0)))
                 .then();
 
         // Undo: put the subtree back as it was, including any deleted znodes.
@@ -46,13 +44,13 @@ class ReadmeExamplesTest {
 
         try {
             StepVerifier.create(limits)
-                    .expectNext("100")
+                    .expectNext(100)
                     .then(() -> update.block(SOON))
-                    .expectNext("0")
+                    .expectNext(0)
                     .then(() -> undo.block(SOON))
-                    .expectNext("100")
+                    .expectNext(100)
                     .then(() -> client.at("/config").deleteSubtree().then(undo).block(SOON))
-                    .expectNext("", "100")
+                    .expectNext(10, 100)
                     .thenCancel()
                     .verify(SOON);
         } finally {

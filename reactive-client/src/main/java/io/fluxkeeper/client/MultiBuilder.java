@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -63,6 +64,14 @@ public final class MultiBuilder {
     /** Sets bytes, text or a typed value, regardless of the version. */
     public MultiBuilder set(String path, Object value) {
         return set(path, value, Operation.ANY_VERSION);
+    }
+
+    /**
+     * Sets bytes, text or a typed value, or creates the znode and its parents if it does not exist. Needs semantics version 7, and a
+     * path outside {@code /zookeeper}.
+     */
+    public MultiBuilder put(String path, Object value) {
+        return add(() -> new RecipeOperation.Put(ZnodePath.of(path), client.encode(value)));
     }
 
     /** Like {@link #getAndSet(String, byte[], int)}, with text or a typed value. */

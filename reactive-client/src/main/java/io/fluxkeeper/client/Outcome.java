@@ -41,7 +41,7 @@ public final class Outcome {
         throw wrongType(operation, "create");
     }
 
-    /** The stat after a {@code create}, {@code set} or {@code setAcl}. */
+    /** The stat after a {@code create}, {@code set}, {@code put} or {@code setAcl}. */
     public Stat stat(int operation) {
         OperationResult result = result(operation);
         if (result instanceof OperationResult.Created created) {

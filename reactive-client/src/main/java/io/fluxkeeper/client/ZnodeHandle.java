@@ -53,6 +53,16 @@ public final class ZnodeHandle {
         return new ZnodeHandle(client, path.child(name), freshness);
     }
 
+    /** Returns a handle that reads, writes and follows this znode or its children as values of the type. */
+    public <T> TypedZnode<T> as(Class<T> type) {
+        return new TypedZnode<>(client, this, type);
+    }
+
+    /** Like {@link #as(Class)}, for types such as {@code List<String>}. */
+    public <T> TypedZnode<T> as(TypeReference<T> type) {
+        return new TypedZnode<>(client, this, type.getType());
+    }
+
     /** Returns a handle whose reads are at least this fresh. */
     public ZnodeHandle freshness(Freshness wanted) {
         return new ZnodeHandle(client, path, wanted);

@@ -44,10 +44,10 @@ class ReadmeIT {
             TestServer.Received<Observe> observe = server.expect(Observe.class);
             assertThat(observe.request.depth()).isZero();
             observe.send(new WatchItem.Reset(zxid(4)));
-            observe.send(new WatchItem.Present(zxid(4), ZnodePath.of("/config"), stat(2), bytes("one")));
+            observe.send(new WatchItem.Present(zxid(4), ZnodePath.of("/config"), stat(2), bytes("{\"requests\":1}")));
             observe.send(new WatchItem.Exact(zxid(4)));
             observe.send(new WatchItem.Changed(
-                    zxid(5), 0, true, EventType.DATA_CHANGED, ZnodePath.of("/config"), stat(5), bytes("two")));
+                    zxid(5), 0, true, EventType.DATA_CHANGED, ZnodePath.of("/config"), stat(5), bytes("{}")));
             observe.refuse(ClientFixture.refused(ErrorCode.NO_AUTH, 6)); // ends the stream
             server.expect(CloseSession.class).reply(new ServerReply.SessionClosed(zxid(7)));
             assertThat(sample).failsWithin(java.time.Duration.ofSeconds(10));

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,21 @@ public record PlainValues<T>(TypedCodec<T> codec) {
             }
             return value;
         }
+    }
+
+    /** Writes text and bytes as they are, unless {@link #read} would take them for the codec's form of another value. */
+    public byte[] write(T value) {
+        byte[] plain = isPlainType() ? bytesOf(value) : null;
+        return plain != null && Objects.deepEquals(read(plain), value) ? plain : codec.write(value);
+    }
+
+    private static byte[] bytesOf(Object value) {
+        if (value instanceof ByteBuffer buffer) {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.duplicate().get(bytes);
+            return bytes;
+        }
+        return value instanceof byte[] bytes ? bytes : ZnodeData.text(value.toString());
     }
 
     private boolean isPlainType() {

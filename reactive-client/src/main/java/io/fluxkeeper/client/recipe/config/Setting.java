@@ -8,24 +8,22 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.Conflicts;
+import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
-import reactor.util.retry.Retry;
 
 /**
  * A shared, typed configuration value, stored in a znode with the client's codec. Immutable.
@@ -38,14 +36,6 @@ import reactor.util.retry.Retry;
  */
 public final class Setting<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Setting.class);
-    private static final Duration RETRY_MIN = Duration.ofMillis(5);
-    private static final Duration RETRY_MAX = Duration.ofMillis(500);
-
-    /**
-     * The largest subtree that is decoded on the client's event loop. Each transaction decodes the whole subtree, so a
-     * burst of writes to a larger one would delay the session's heartbeats.
-     */
-    private static final int INLINE_ZNODES_MAX = 100;
 
     private final ZnodePath path;
     private final Type type;
@@ -93,7 +83,8 @@ public final class Setting<T> {
      * becomes a nested object. A leaf's data is treated as text if it is not valid JSON or its field is a
      * {@code String}, and as JSON otherwise. The changes of one transaction are emitted together. The codec must read
      * JSON. A subtree of more than 100 znodes is decoded and emitted on a worker thread, and the transactions that
-     * arrive meanwhile are emitted together.
+     * arrive meanwhile are emitted together. An invalid entry of a map is reported, and keeps its last valid value or is left
+     * out, while the other entries change.
      */
     public Flux<T> treeValues(FluxkeeperClient client) {
         return updates(client, true).mapNotNull(update -> update.orElse(null));
@@ -110,47 +101,30 @@ public final class Setting<T> {
     private Flux<Optional<T>> updates(FluxkeeperClient client, boolean tree) {
         ObserveSpec spec = tree ? ObserveSpec.subtree(path.value()) : ObserveSpec.znode(path.value());
         return Flux.defer(() -> {
-            ObservedData stored = new ObservedData();
+            SettingCodec<T> codec = codec(client);
             AtomicReference<@Nullable T> last = new AtomicReference<>();
-            return RetryPolicy.observe(client, spec.includingData())
-                    .filter(stored::apply)
-                    .onBackpressureLatest() // merges the changes that arrive while a large subtree is decoded
-                    .concatMap(
-                            event -> stored.size() > INLINE_ZNODES_MAX
-                                    ? Mono.just(event).publishOn(Schedulers.boundedElastic())
-                                    : Mono.just(event),
-                            0)
-                    .onBackpressureLatest()
-                    .map(event -> Optional.ofNullable(readIfChanged(codec(client), stored.znodes(), tree, last)));
+            MapEntries<T> entries = new MapEntries<>(codec, onInvalid);
+            return ObservedData.latest(RetryPolicy.observe(client, spec.includingData()))
+                    .map(znodes -> {
+                        if (!entries.isComplete()) {
+                            last.set(null);
+                        }
+                        return znodes.isEmpty()
+                                ? Optional.empty()
+                                : readIfChanged(() -> tree ? entries.read(znodes) : codec.readObserved(znodes), last);
+                    });
         });
     }
 
-    /**
-     * Returns the new value, or null if there is nothing to emit.
-     *
-     * @param last the last value emitted; this method resets it to null if the stored data is invalid
-     */
-    private @Nullable T readIfChanged(
-            SettingCodec<T> document,
-            SortedMap<ZnodePath, byte[]> znodes,
-            boolean tree,
-            AtomicReference<@Nullable T> last) {
-        if (znodes.isEmpty()) {
-            return null;
-        }
+    /** @param last the last value emitted; this method resets it to null if the stored data is invalid */
+    private Optional<T> readIfChanged(Supplier<T> reading, AtomicReference<@Nullable T> last) {
         try {
-            znodes.forEach((znode, stored) -> {
-                if (stored == ObservedData.DAMAGED) {
-                    throw new InvalidSettingException(path.value(), "has damaged data at " + znode, null);
-                }
-            });
-            byte[] data = znodes.get(path);
-            T value = tree ? document.readTree(znodes) : document.read(data == ObservedData.NO_DATA ? null : data);
-            return value.equals(last.getAndSet(value)) ? null : value;
+            T value = reading.get();
+            return value.equals(last.getAndSet(value)) ? Optional.empty() : Optional.of(value);
         } catch (InvalidSettingException invalid) {
             last.set(null);
             onInvalid.accept(invalid);
-            return null;
+            return Optional.empty();
         }
     }
 
@@ -204,24 +178,14 @@ public final class Setting<T> {
                     return create(client.forRecipe(path), document.write(changed))
                             .thenReturn(changed);
                 }))
-                .retryWhen(retryOnConflict());
+                .retryWhen(Conflicts.retry(failure -> failure instanceof BadVersionException
+                        || failure instanceof NodeExistsException
+                        || failure instanceof NoNodeException));
     }
 
     private Mono<Void> create(FluxkeeperClient client, byte[] data) {
         ZnodePath parent = path.parent();
         Mono<?> above = parent == null ? Mono.empty() : Directories.ensure(client, parent);
         return above.then(client.raw().create(path.value(), data)).then();
-    }
-
-    /**
-     * Retries write conflicts without limit. Each conflict means that another client's write succeeded, so the clients
-     * as a whole make progress, although one client may keep losing.
-     */
-    private static Retry retryOnConflict() {
-        return RandomSource.backoff(Long.MAX_VALUE, RETRY_MIN)
-                .maxBackoff(RETRY_MAX)
-                .filter(failure -> failure instanceof BadVersionException
-                        || failure instanceof NodeExistsException
-                        || failure instanceof NoNodeException);
     }
 }

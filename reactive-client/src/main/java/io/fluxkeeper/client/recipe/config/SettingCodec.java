@@ -1,10 +1,10 @@
 package io.fluxkeeper.client.recipe.config;
 
+import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.PlainValues;
 import io.fluxkeeper.client.support.TypedCodec;
+import io.fluxkeeper.client.support.UnknownFields;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.Arrays;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,28 +21,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
 
     /** Encodes the changed value, preserving any stored JSON fields that {@code T} does not declare. */
     byte[] rewrite(byte @Nullable [] stored, T changed) {
-        byte[] plain = write(changed);
-        byte[] before = write(read(stored));
-        for (boolean dropsAliases : List.of(false, true)) {
-            byte[] merged = stored == null ? null : new UnknownFields(dropsAliases).merge(stored, before, plain);
-            if (merged != null && decodeToSameValue(merged, plain)) {
-                return merged;
-            }
-        }
-        return plain;
-    }
-
-    /**
-     * Whether the JSON with preserved unknown fields ({@code merged}) decodes to the same value as the JSON without
-     * them ({@code plain}). The values can differ if a preserved field is an alias of a declared field, because the
-     * alias would override the update.
-     */
-    private boolean decodeToSameValue(byte[] merged, byte[] plain) {
-        try {
-            return Arrays.equals(write(read(merged)), write(read(plain)));
-        } catch (InvalidSettingException conflicting) {
-            return false;
-        }
+        return UnknownFields.preserve(stored, write(changed), data -> codec.write(new PlainValues<>(codec).read(data)));
     }
 
     /** @throws InvalidSettingException if the data does not match the type */
@@ -56,7 +35,21 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
      * @throws InvalidSettingException if the subtree does not match the type
      */
     T readTree(SortedMap<ZnodePath, byte[]> znodes) {
+        znodes.forEach(this::requireIntact);
         return checked(() -> codec.read(SubtreeJson.of(path, znodes, codec.type())));
+    }
+
+    /** Reads the data of the znode itself from an observed copy. */
+    T readObserved(SortedMap<ZnodePath, byte[]> znodes) {
+        znodes.forEach(this::requireIntact);
+        byte[] data = znodes.get(path);
+        return read(data == ObservedData.NO_DATA ? null : data);
+    }
+
+    private void requireIntact(ZnodePath znode, byte[] data) {
+        if (data == ObservedData.DAMAGED) {
+            throw new InvalidSettingException(path.value(), "has damaged data at " + znode, null);
+        }
     }
 
     private T checked(Supplier<@Nullable T> reading) {

@@ -31,11 +31,28 @@ final class SubtreeJson {
         return ZnodeData.text(node(top, znodes, TYPES.constructType(type)));
     }
 
-    private static String node(ZnodePath path, SortedMap<ZnodePath, byte[]> znodes, JavaType type) {
-        List<ZnodePath> children = znodes.tailMap(path).keySet().stream()
+    /** The znodes that become entries of a map, without those inside another entry. */
+    static List<ZnodePath> mapEntries(ZnodePath top, SortedMap<ZnodePath, byte[]> znodes, Type type) {
+        JavaType mapped = TYPES.constructType(type);
+        List<ZnodePath> children = childrenOf(top, znodes);
+        if (mapped.isMapLikeType() || children.isEmpty()) {
+            return children;
+        }
+        Function<String, JavaType> fieldTypes = fieldTypes(mapped);
+        return children.stream()
+                .flatMap(child -> mapEntries(child, znodes, fieldTypes.apply(child.name())).stream())
+                .toList();
+    }
+
+    private static List<ZnodePath> childrenOf(ZnodePath path, SortedMap<ZnodePath, byte[]> znodes) {
+        return znodes.tailMap(path).keySet().stream()
                 .takeWhile(path::contains)
                 .filter(below -> path.equals(below.parent()))
                 .toList();
+    }
+
+    private static String node(ZnodePath path, SortedMap<ZnodePath, byte[]> znodes, JavaType type) {
+        List<ZnodePath> children = childrenOf(path, znodes);
         if (children.isEmpty()) {
             return leaf(znodes.getOrDefault(path, new byte[0]), type);
         }

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.config;
+package io.fluxkeeper.client.support;
 
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -9,14 +9,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** A copy of znode data, built from the events of an observation. */
-final class ObservedData {
+public final class ObservedData {
     /** Stands for null data, and is told from empty data by its identity. */
-    static final byte[] NO_DATA = {};
+    public static final byte[] NO_DATA = {};
 
     /** Stands for data of which no reachable peer has an intact copy. Also compared by identity. */
-    static final byte[] DAMAGED = {};
+    public static final byte[] DAMAGED = {};
+
+    /**
+     * The largest subtree that is decoded on the client's event loop. Each transaction copies the whole subtree, so a
+     * burst of writes to a larger one would delay the session's heartbeats.
+     */
+    private static final int INLINE_ZNODES_MAX = 100;
 
     private final SortedMap<ZnodePath, byte[]> znodes = new TreeMap<>();
 
@@ -25,11 +34,28 @@ final class ObservedData {
 
     private boolean resyncing = true;
 
+    /** Emits the data after the initial state and after each transaction. A slow subscriber gets the latest. */
+    public static Flux<SortedMap<ZnodePath, byte[]>> latest(Flux<TreeEvent> observation) {
+        return Flux.defer(() -> {
+            ObservedData stored = new ObservedData();
+            return observation
+                    .filter(stored::apply)
+                    .onBackpressureLatest() // merges the changes that arrive while a large subtree is decoded
+                    .concatMap(
+                            event -> stored.size() > INLINE_ZNODES_MAX
+                                    ? Mono.just(event).publishOn(Schedulers.boundedElastic())
+                                    : Mono.just(event),
+                            0)
+                    .onBackpressureLatest()
+                    .map(event -> stored.znodes());
+        });
+    }
+
     /**
      * Accepts an event and returns whether the copy was updated. That happens only at the end of a transaction or a
      * resync, because a slow subscriber reads the copy at an arbitrary time.
      */
-    synchronized boolean apply(TreeEvent event) {
+    public synchronized boolean apply(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             resyncing = true;
             pending.clear();
@@ -57,7 +83,7 @@ final class ObservedData {
         }
     }
 
-    synchronized int size() {
+    private synchronized int size() {
         return znodes.size();
     }
 
@@ -67,7 +93,7 @@ final class ObservedData {
                 || changed.position().ordinal() == ChangePosition.ALL;
     }
 
-    synchronized SortedMap<ZnodePath, byte[]> znodes() {
+    public synchronized SortedMap<ZnodePath, byte[]> znodes() {
         return Collections.unmodifiableSortedMap(new TreeMap<>(znodes));
     }
 }

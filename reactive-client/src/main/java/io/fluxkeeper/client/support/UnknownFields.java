@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.config;
+package io.fluxkeeper.client.support;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,12 +9,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * when the stored value is decoded and re-encoded. This test works with any codec, and distinguishes unknown fields
  * from fields that the update removed on purpose.
  */
-final class UnknownFields {
+public final class UnknownFields {
     private static final ObjectMapper EXACT = new ObjectMapper()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
@@ -38,8 +40,36 @@ final class UnknownFields {
      * @param dropsAliases whether to drop probable aliases: stored fields whose value reappears under another name
      *     after decoding and re-encoding
      */
-    UnknownFields(boolean dropsAliases) {
+    private UnknownFields(boolean dropsAliases) {
         this.dropsAliases = dropsAliases;
+    }
+
+    /**
+     * Returns the encoded update with the unknown fields of the stored data.
+     *
+     * @param reencode decodes data and encodes it again; throws {@link IllegalArgumentException} if the data is invalid
+     */
+    public static byte[] preserve(byte @Nullable [] stored, byte[] update, UnaryOperator<byte[]> reencode) {
+        if (stored == null) {
+            return update;
+        }
+        byte[] before = reencode.apply(stored);
+        for (boolean dropsAliases : List.of(false, true)) {
+            byte[] merged = new UnknownFields(dropsAliases).merge(stored, before, update);
+            if (merged != null && decodeToSameValue(merged, update, reencode)) {
+                return merged;
+            }
+        }
+        return update;
+    }
+
+    /** The values can differ if a preserved field is an alias of a declared field, because the alias would override the update. */
+    private static boolean decodeToSameValue(byte[] merged, byte[] update, UnaryOperator<byte[]> reencode) {
+        try {
+            return Arrays.equals(reencode.apply(merged), reencode.apply(update));
+        } catch (IllegalArgumentException conflicting) {
+            return false;
+        }
     }
 
     /**
@@ -48,7 +78,7 @@ final class UnknownFields {
      *
      * @param before the stored value, decoded and encoded again
      */
-    byte @Nullable [] merge(byte[] stored, byte[] before, byte[] after) {
+    private byte @Nullable [] merge(byte[] stored, byte[] before, byte[] after) {
         try {
             JsonNode changed = EXACT.readTree(after);
             JsonNode merged = merge(EXACT.readTree(stored), EXACT.readTree(before), changed);
