@@ -3,6 +3,7 @@ package io.fluxkeeper.spring;
 import static io.fluxkeeper.spring.Stage.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.spring.integration.FluxkeeperLockRegistry;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,9 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -74,13 +77,47 @@ class OtherLibrariesTest {
                 .containsExactly("libraryRegistry", "libraryProvider", "libraryRegistration");
     }
 
+    /** Its order is that of most libraries. */
+    static class Consumer {
+        @Bean
+        @ConditionalOnBean({LockRegistry.class, LockProvider.class})
+        Runnable lockedJob() {
+            return () -> {};
+        }
+    }
+
+    @ImportAutoConfiguration(Consumer.class)
+    static class WithConsumer {}
+
+    @Test
+    void librariesThatNeedALockBeanSeeThoseOfTheStarter() {
+        assertThat(stage.start(WithConsumer.class).containsBean("lockedJob")).isTrue();
+    }
+
+    static class DisabledLibrary {
+        @Bean
+        @ConditionalOnProperty("library.enabled")
+        DefaultLockRegistry libraryRegistry() {
+            return new DefaultLockRegistry();
+        }
+    }
+
+    @ImportAutoConfiguration(DisabledLibrary.class)
+    static class WithDisabledLibrary {}
+
+    @Test
+    void theStarterSuppliesALockBeanThatALibraryDeclaresButDoesNotDefine() {
+        assertThat(stage.start(WithDisabledLibrary.class).getBean(LockRegistry.class))
+                .isInstanceOf(FluxkeeperLockRegistry.class);
+    }
+
     @Test
     void anApplicationWithMessagingStartsWithoutAWebStack(@TempDir Path directory) throws Exception {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !Path.of(entry)
                         .getFileName()
                         .toString()
-                        .matches(".*(spring-web|spring-cloud|reactor-netty-http|actuator|health|migrator).*"))
+                        .matches(".*(spring-web|spring-cloud|reactor-netty-http|actuator|health|migrator|jasypt).*"))
                 .collect(Collectors.joining(File.pathSeparator));
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(
