@@ -7,11 +7,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
+import org.springframework.boot.test.autoconfigure.json.AutoConfigureJson;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * A test slice with an embedded ensemble. It contains the starter's beans, the application class, its
+ * A test slice with an embedded ensemble. It contains the starter's beans, Spring Boot's JSON mapper, the application class, its
  * {@code @ConfigurationProperties}, and anything the test adds with {@code @Import}. To test the whole application,
  * combine {@code @SpringBootTest} with {@link AutoConfigureFluxkeeper}.
  */
@@ -21,6 +22,7 @@ import org.springframework.core.annotation.AliasFor;
 @Target(ElementType.TYPE)
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE)
 @OverrideAutoConfiguration(enabled = false)
+@AutoConfigureJson
 @AutoConfigureFluxkeeper
 public @interface FluxkeeperTest {
     /** See {@link AutoConfigureFluxkeeper#peers}. */

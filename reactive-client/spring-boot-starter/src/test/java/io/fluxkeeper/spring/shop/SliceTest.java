@@ -3,6 +3,7 @@ package io.fluxkeeper.spring.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.spring.test.FluxkeeperTest;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,6 +17,7 @@ import org.springframework.test.annotation.DirtiesContext;
         znodes = "/config/shop/greeting/text=1+1=2",
         properties = {
             "spring.config.import=fluxkeeper:/config/shop",
+            "spring.jackson.property-naming-strategy=SNAKE_CASE",
             "fluxkeeper.addresses=127.0.0.1:port",
             "fluxkeeper.tls.ca=missing.pem"
         })
@@ -32,5 +34,14 @@ class SliceTest {
                 .isNotNull();
         assertThat(slice.getBeanNamesForType(ShopController.class)).isEmpty();
         assertThat(slice.getBeanNamesForType(MeterRegistry.class)).isEmpty();
+    }
+
+    record Offer(int pricePerItem) {}
+
+    @Test
+    void storesValuesAsTheApplicationDoes(ApplicationContext slice) {
+        ZnodeHandle offer = slice.getBean(FluxkeeperClient.class).at("/offer");
+
+        assertThat(offer.put(new Offer(3)).then(offer.text()).block()).isEqualTo("{\"price_per_item\":3}");
     }
 }
