@@ -25,6 +25,7 @@
     <!-- Spring Boot's versions, because the parent's explicit entries override an import. -->
     <logback.version>1.5.34</logback.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <jasypt.version>3.0.5</jasypt.version>
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-zookeeper.version>4.42.0</shedlock-zookeeper.version>
     <!-- Ignores all network interfaces; otherwise Spring Cloud would look up the machine's addresses in DNS. -->
@@ -110,6 +111,12 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot</artifactId>
+      <version>${jasypt.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -268,9 +268,12 @@ class StarterRecoveryTest {
     }
 
     @Test
-    void startupNamesAnImportThatCannotBeFollowed(CapturedOutput log) {
-        stage.start(WrapsSources.class, IMPORT + "/stage");
+    void anImportThatCannotBeFollowedFailsStartupUnlessRefreshIsOff() {
+        assertThatThrownBy(() -> stage.start(WrapsSources.class, IMPORT + "/stage"))
+                .hasStackTraceContaining("Cannot follow changes of fluxkeeper:/stage");
 
-        assertThat(log).contains("Cannot follow changes of fluxkeeper:/stage");
+        assertThat(stage.start(WrapsSources.class, IMPORT + "/stage", "fluxkeeper.config.refresh=false")
+                        .isRunning())
+                .isTrue();
     }
 }

@@ -25,7 +25,7 @@ public final class FluxkeeperConfigAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ConfigurationPropertiesBindHandlerAdvisor fluxkeeperEmptyZnodeAdvisor() {
-        return EmptyZnodeHandler::new;
+        return ZnodeBindHandler::new;
     }
 
     @Bean

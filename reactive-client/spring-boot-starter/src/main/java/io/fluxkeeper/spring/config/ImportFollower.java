@@ -2,6 +2,7 @@ package io.fluxkeeper.spring.config;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.SetupException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,9 @@ final class ImportFollower implements SmartLifecycle {
 
     @Override
     public synchronized void start() {
+        if (refresh) {
+            context.getEnvironment().getPropertySources().forEach(this::requireFollowable);
+        }
         Disposable.Composite all = Disposables.composite();
         for (ZnodePropertySource source : ZnodePropertySource.allOf(context.getEnvironment())) {
             latest.put(source.getName(), source);
@@ -62,19 +66,23 @@ final class ImportFollower implements SmartLifecycle {
                     .subscribe(this::apply));
         }
         following = all;
-        for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
-            if (source.getName().startsWith(ImportedPath.SCHEME)
-                    && !(source instanceof ZnodePropertySource)
-                    && refresh) {
-                rebinder.importFailed(source.getName());
-                LOG.warn(
-                        "Cannot follow changes of {}, because another library has replaced it with a {}."
-                                + " Configure that library to skip {}",
-                        source.getName(),
-                        source.getClass().getName(),
-                        ZnodePropertySource.class.getName());
-            }
+    }
+
+    /** Replacing an unknown wrapper would drop what it does, such as decryption. */
+    private void requireFollowable(PropertySource<?> source) {
+        if (source.getName().startsWith(ImportedPath.SCHEME)
+                && !(JasyptWrappers.unwrap(source) instanceof ZnodePropertySource)) {
+            throw new SetupException(
+                    "Cannot follow changes of " + source.getName() + ", because another library has replaced it with a "
+                            + source.getClass().getName(),
+                    "Set fluxkeeper.config.refresh=false to keep the values that were read at startup. If the import does not"
+                            + " need that library, configure it to skip " + ZnodePropertySource.class.getName()
+                            + " instead.");
         }
+    }
+
+    private void install(ZnodePropertySource source) {
+        context.getEnvironment().getPropertySources().replace(source.getName(), JasyptWrappers.wrap(source, context));
     }
 
     private Flux<ZnodePropertySource> wantedVersions(ZnodePropertySource source) {
@@ -115,7 +123,7 @@ final class ImportFollower implements SmartLifecycle {
 
     private synchronized void apply(ZnodePropertySource next) {
         Set<String> keys = next.changedSince(Objects.requireNonNull(latest.put(next.getName(), next)));
-        context.getEnvironment().getPropertySources().replace(next.getName(), next);
+        install(next);
         if (keys.isEmpty()) {
             return;
         }
@@ -139,9 +147,7 @@ final class ImportFollower implements SmartLifecycle {
             if (source.isRead() && !refresh) {
                 latest.put(source.getName(), source);
             }
-            context.getEnvironment()
-                    .getPropertySources()
-                    .replace(source.getName(), latest.getOrDefault(source.getName(), source));
+            install(latest.getOrDefault(source.getName(), source));
         }
         context.getBeanProvider(CloudDecryption.class).ifAvailable(CloudDecryption::update);
         rebinder.rebind();

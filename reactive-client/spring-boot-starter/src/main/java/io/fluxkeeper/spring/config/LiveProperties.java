@@ -2,6 +2,7 @@ package io.fluxkeeper.spring.config;
 
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
@@ -27,6 +28,19 @@ public final class LiveProperties<T> implements Supplier<T> {
         values.tryEmitNext(first);
     }
 
+    /** Returns properties that never change, for a test of the code that reads them. */
+    public static <T> LiveProperties<T> of(T value) {
+        return new LiveProperties<>(value, () -> value);
+    }
+
+    /** Like {@link #of(Object)}, but each of the changes replaces the current object. */
+    public static <T> LiveProperties<T> of(T first, Publisher<? extends T> changes) {
+        LiveProperties<T> properties = of(first);
+        Flux.from(changes)
+                .subscribe(properties::set, failed -> LOG.error("The changes of LiveProperties have failed", failed));
+        return properties;
+    }
+
     /** Returns the current object without blocking. */
     @Override
     public T get() {
@@ -42,11 +56,15 @@ public final class LiveProperties<T> implements Supplier<T> {
         return valid;
     }
 
+    private synchronized void set(T next) {
+        value = next;
+        valid = true;
+        values.tryEmitNext(next);
+    }
+
     synchronized void rebind() {
         try {
-            value = binding.get();
-            valid = true;
-            values.tryEmitNext(value);
+            set(binding.get());
         } catch (BeansException invalid) {
             valid = false;
             LOG.warn(

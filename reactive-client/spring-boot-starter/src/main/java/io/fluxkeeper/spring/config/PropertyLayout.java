@@ -45,7 +45,7 @@ final class PropertyLayout {
                 Documents.parse(znode, text, format, imported.activeProfiles)
                         .forEach(document -> override(properties, document));
             } else if (!name.isEmpty()) {
-                values.put(name.replace('/', '.'), withoutLineEnd(text));
+                values.putAll(JsonValues.propertiesOf(name.replace('/', '.'), withoutLineEnd(text)));
             } else if (!text.isBlank()) {
                 LOG.warn("Ignoring the data of {}, which is neither a YAML nor a properties document", znode);
             }

@@ -55,6 +55,7 @@ public final class ZnodePropertySource extends MapPropertySource {
     /** Returns the environment's imports, highest precedence first. */
     public static List<ZnodePropertySource> allOf(ConfigurableEnvironment environment) {
         return environment.getPropertySources().stream()
+                .map(JasyptWrappers::unwrap)
                 .filter(ZnodePropertySource.class::isInstance)
                 .map(ZnodePropertySource.class::cast)
                 .toList();
