@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.ZnodeCache.Change;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ final class CacheSubscription implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(CacheSubscription.class);
 
     private final CoreSubscriber<? super Change> actual;
+    private final @Nullable RunningWork work = RunningWork.current();
     private final Consumer<CacheSubscription> onGone;
     private final AtomicLong demand = new AtomicLong();
 
@@ -126,7 +128,7 @@ final class CacheSubscription implements Subscription {
      */
     private void deliver(Change change) {
         try {
-            actual.onNext(change);
+            RunningWork.run(work, () -> actual.onNext(change));
         } catch (RuntimeException | Error thrown) {
             LOG.error("a cache subscriber threw an exception and was unsubscribed", thrown);
             cancel();

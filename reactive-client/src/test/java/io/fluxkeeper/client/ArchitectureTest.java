@@ -9,6 +9,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.function.Function;
+import reactor.core.publisher.Hooks;
+import reactor.core.scheduler.Schedulers;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,6 +95,17 @@ class ArchitectureTest {
                     "io.fluxkeeper.client.watch..",
                     "io.fluxkeeper.client.cli..",
                     "io.fluxkeeper.link.."));
+
+    @ArchTest
+    static final ArchRule recipesInstallNoHooksAndReadNoStacksOrFields = noClasses()
+            .that()
+            .resideInAPackage("io.fluxkeeper.client.recipe..")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Hooks.class, StackWalker.class, Field.class, Method.class)
+            .orShould()
+            .callMethod(Schedulers.class, "onScheduleHook", String.class, Function.class)
+            .because("only client.support may rely on what Reactor does not promise");
 
     @ArchTest
     static final ArchRule sessionsAndWatchesAreFreeOfTheTransport = noClasses()

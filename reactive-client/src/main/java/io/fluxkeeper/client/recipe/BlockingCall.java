@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.recipe;
 
-import io.fluxkeeper.client.recipe.support.BlockingContext;
+import io.fluxkeeper.client.support.BlockingContext;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.WorkThreads;

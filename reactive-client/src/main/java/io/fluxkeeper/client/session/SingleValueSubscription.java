@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.session;
 
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.RunningWork;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -33,6 +34,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
             AtomicIntegerFieldUpdater.newUpdater(SingleValueSubscription.class, "phase");
 
     private final CoreSubscriber<? super R> actual;
+    private final @Nullable RunningWork work = RunningWork.current();
     private volatile int phase;
     private @Nullable R value;
 
@@ -105,7 +107,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
     /** Signals the subscriber and logs any exception that it throws, so that other subscribers are not affected. */
     private void signal(Runnable signal) {
         try {
-            signal.run();
+            RunningWork.run(work, signal);
         } catch (RuntimeException | Error thrown) {
             LOG.error("a subscriber threw an exception while handling a response", thrown);
             FatalErrors.report(actual, thrown);

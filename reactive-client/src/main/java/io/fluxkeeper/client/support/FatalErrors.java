@@ -1,10 +1,12 @@
 package io.fluxkeeper.client.support;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscriber;
-import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.CoreSubscriber;
@@ -13,7 +15,6 @@ import reactor.core.Scannable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
@@ -33,40 +34,18 @@ public final class FatalErrors {
     /** The context key of the hook that replaces {@code Hooks.onErrorDropped} for one subscriber. */
     private static final String DROPPED = "reactor.onErrorDropped.local";
 
-    static {
-        Schedulers.onScheduleHook(FatalErrors.class.getName(), FatalErrors::guardTask);
-    }
+    /** The context key that marks the strategy as the client's own, which a nested work may replace. */
+    private static final Object OWN_STRATEGY = new Object();
 
-    /** Fails the innermost running work that a subscriber belongs to. */
-    private static final class Handler {
-        private final Consumer<Throwable> onFailure;
-        private final @Nullable Handler outer;
-        private final boolean ownsStrategy;
+    /** The context key of what drops an error as if there were no work around it. */
+    private static final Object PLAIN_DROP = new Object();
 
-        /** Drops an error as if there were no work around it. */
-        private final Consumer<Throwable> drop;
-
-        private final AtomicBoolean failed = new AtomicBoolean();
-        private volatile boolean cancelled;
-
-        Handler(Consumer<Throwable> onFailure, ContextView context) {
-            this.onFailure = onFailure;
-            this.outer = context.getOrDefault(Handler.class, null);
-            this.ownsStrategy = outer == null ? !context.hasKey(STRATEGY) : outer.ownsStrategy;
-            this.drop = outer == null ? thrown -> Operators.onErrorDropped(thrown, Context.of(context)) : outer.drop;
-        }
-
-        /** Acts only once, because an error is seen several times while it unwinds the stack. */
-        void fail(Throwable thrown) {
-            if (!Exceptions.isJvmFatal(thrown) || failed.getAndSet(true)) {
-                return;
-            }
-            if (cancelled && outer != null) {
-                outer.fail(thrown); // for example, the outer work has taken one value, and has failed on it
-            } else {
-                onFailure.accept(ordinary(thrown));
-            }
-        }
+    /** Tested when the first work starts. */
+    private static final class Supported {
+        static final boolean STRATEGY = ReactorAssumptions.holds(
+                FatalErrors::probeStrategy, "a LinkageError in an operator may leave a recipe's work hanging");
+        static final boolean DROP_HOOK = ReactorAssumptions.holds(
+                FatalErrors::probeDropHook, "a LinkageError after Mono.fromFuture may leave a recipe's work hanging");
     }
 
     private FatalErrors() {}
@@ -80,43 +59,67 @@ public final class FatalErrors {
 
     /** Passes the fatal errors in the work to {@code fail}, which must cancel the work. */
     public static <T> Flux<T> intercept(Flux<T> work, ContextView context, Consumer<Throwable> fail) {
-        Handler handler = new Handler(fail, context);
-        // Mono.fromFuture drops what its subscriber throws.
-        Consumer<Throwable> dropped = thrown -> {
-            handler.fail(thrown);
-            handler.drop.accept(thrown);
-        };
-        Flux<T> handled = work.doOnCancel(() -> handler.cancelled = true)
-                .contextWrite(Context.of(Handler.class, handler, DROPPED, dropped));
+        RunningWork running = new RunningWork(context, fail);
+        Flux<T> marked = running.mark(work);
+        if (Supported.DROP_HOOK) {
+            // Mono.fromFuture drops what its subscriber throws.
+            Consumer<Throwable> drop = context.hasKey(PLAIN_DROP)
+                    ? context.get(PLAIN_DROP)
+                    : thrown -> Operators.onErrorDropped(thrown, Context.of(context));
+            Consumer<Throwable> dropped = running::fail;
+            marked = marked.contextWrite(Context.of(PLAIN_DROP, drop, DROPPED, dropped.andThen(drop)));
+        }
+        if (!Supported.STRATEGY || context.hasKey(STRATEGY) && !context.hasKey(OWN_STRATEGY)) {
+            return marked;
+        }
         // Operators consult this predicate before they rethrow, which also covers sources other than the client. It
         // continues nothing.
-        return !handler.ownsStrategy
-                ? handled
-                : handled.onErrorContinue(
+        return marked.contextWrite(Context.of(OWN_STRATEGY, true))
+                .onErrorContinue(
                         thrown -> {
                             if (Exceptions.isJvmFatal(thrown) && !isSignalled()) {
-                                handler.fail(thrown);
+                                running.fail(thrown);
                             }
                             return false;
                         },
                         (thrown, value) -> {});
     }
 
-    /** Sees every task that this JVM gives to a Reactor scheduler, and wraps only those of a recipe's work. */
-    private static Runnable guardTask(Runnable task) {
-        ContextView context = ScheduledTasks.contextOf(task);
-        Handler handler = context.getOrDefault(Handler.class, null);
-        if (handler == null) {
-            return task;
-        }
-        return () -> {
-            try {
-                WorkThreads.run(context, task);
-            } catch (LinkageError | VirtualMachineError fatal) {
-                handler.fail(fatal);
-                throw fatal; // the application's handler for uncaught exceptions may want to exit
-            }
-        };
+    /** Keeps a subscriber's {@code onErrorContinue} from reaching the work, whose failure it would turn into success. */
+    public static <T> Flux<T> isolate(Flux<T> recipe) {
+        return recipe.contextWrite(Context.of(OWN_STRATEGY, true)).onErrorStop();
+    }
+
+    private static boolean probeStrategy() {
+        RuntimeException probe = new IllegalStateException("a test of Reactor's error strategy");
+        Flux<Boolean> hasKey = Flux.deferContextual(context -> Flux.just(context.hasKey(STRATEGY)))
+                .hide()
+                .filter(found -> found);
+        Flux<Boolean> thrown = hasKey.doOnNext(found -> {
+            throw probe;
+        });
+        Flux<Object> signalled = hasKey.flatMap(found -> Mono.error(probe).hide());
+        return verdictsOn(thrown).equals(Set.of(false)) && verdictsOn(signalled).equals(Set.of(true));
+    }
+
+    private static Set<Boolean> verdictsOn(Flux<?> failing) {
+        Set<Boolean> verdicts = new HashSet<>();
+        failing.onErrorContinue(
+                        thrown -> {
+                            verdicts.add(isSignalled());
+                            return false;
+                        },
+                        (thrown, value) -> {})
+                .onErrorComplete()
+                .subscribe();
+        return verdicts;
+    }
+
+    private static boolean probeDropHook() {
+        List<Throwable> seen = new ArrayList<>();
+        Consumer<Throwable> hook = seen::add;
+        Operators.onErrorDropped(new IllegalStateException("a test of Reactor's hooks"), Context.of(DROPPED, hook));
+        return !seen.isEmpty();
     }
 
     /** Whether Reactor consults the predicate about an inner publisher's failure. It passes that on, and the work may handle it. */
@@ -133,44 +136,19 @@ public final class FatalErrors {
         return new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super T> actual) {
-                source.subscribe(new Guard<>(actual));
+                RunningWork work = RunningWork.current();
+                source.subscribe(new SignalRelay<T>(actual) {
+                    @Override
+                    void relay(@Nullable T value, Runnable signal) {
+                        try {
+                            RunningWork.run(work, signal);
+                        } catch (LinkageError | VirtualMachineError fatal) {
+                            report(actual, fatal);
+                        }
+                    }
+                });
             }
         };
-    }
-
-    private record Guard<T>(CoreSubscriber<? super T> actual) implements CoreSubscriber<T> {
-        @Override
-        public Context currentContext() {
-            return actual.currentContext();
-        }
-
-        @Override
-        public void onSubscribe(Subscription subscription) {
-            actual.onSubscribe(subscription);
-        }
-
-        @Override
-        public void onNext(T value) {
-            signal(() -> actual.onNext(value));
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            signal(() -> actual.onError(failure));
-        }
-
-        @Override
-        public void onComplete() {
-            signal(actual::onComplete);
-        }
-
-        private void signal(Runnable signal) {
-            try {
-                signal.run();
-            } catch (LinkageError | VirtualMachineError fatal) {
-                report(actual, fatal);
-            }
-        }
     }
 
     /** If a subscriber has thrown a fatal error at its source, fails its work, or else the subscriber itself. Never throws. */
@@ -179,9 +157,9 @@ public final class FatalErrors {
             return;
         }
         try {
-            Handler handler = subscriber.currentContext().getOrDefault(Handler.class, null);
-            if (handler != null) {
-                handler.fail(thrown);
+            RunningWork work = RunningWork.of(subscriber.currentContext());
+            if (work != null) {
+                work.fail(thrown);
             } else {
                 stillListening(subscriber).onError(ordinary(thrown));
             }

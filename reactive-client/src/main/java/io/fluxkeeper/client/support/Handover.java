@@ -1,14 +1,11 @@
 package io.fluxkeeper.client.support;
 
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Subscriber;
-import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
-import reactor.util.context.Context;
 
 /**
  * Frees a resource that its subscriber never receives. If Reactor's {@code timeout} fires while a value is on its way, the
@@ -29,12 +26,12 @@ public final class Handover {
 
     private Handover() {}
 
-    /** Emits a new resource, and runs {@code free} if the subscriber drops it. */
-    public static <T> void emit(Subscriber<? super T> subscriber, T resource, Runnable free) {
+    /** Runs {@code onNext}, which emits a new resource, and runs {@code free} if the subscriber drops that resource. */
+    public static void emit(Object resource, Runnable onNext, Runnable free) {
         Emission outer = CURRENT.get();
         CURRENT.set(new Emission(resource, free));
         try {
-            subscriber.onNext(resource);
+            onNext.run();
         } finally {
             CURRENT.set(outer);
         }
@@ -51,37 +48,18 @@ public final class Handover {
                                 free.run();
                             }
                         })
-                        .hide()
-                        .subscribe(new Emitter<T>(actual, free));
+                        .subscribe(new SignalRelay<T>(actual) {
+                            @Override
+                            void relay(@Nullable T value, Runnable signal) {
+                                if (value == null) {
+                                    signal.run();
+                                } else {
+                                    emit(value, signal, free);
+                                }
+                            }
+                        });
             }
         };
-    }
-
-    private record Emitter<T>(CoreSubscriber<? super T> actual, Runnable free) implements CoreSubscriber<T> {
-        @Override
-        public Context currentContext() {
-            return actual.currentContext();
-        }
-
-        @Override
-        public void onSubscribe(Subscription subscription) {
-            actual.onSubscribe(subscription);
-        }
-
-        @Override
-        public void onNext(T resource) {
-            emit(actual, resource, free);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            actual.onError(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            actual.onComplete();
-        }
     }
 
     private static void dropped(Object value) {

@@ -9,6 +9,7 @@ import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.StreamHandler;
 import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -44,6 +45,7 @@ public final class WatchSubscription implements Subscription {
     private final StreamSpec spec;
     private final WatchHost host;
     private final CoreSubscriber<? super TreeEvent> actual;
+    private final @Nullable RunningWork work = RunningWork.current();
     private final Backoff backoff;
     private final Credit credit = new Credit();
 
@@ -241,7 +243,7 @@ public final class WatchSubscription implements Subscription {
      */
     private void deliver(TreeEvent event) {
         try {
-            actual.onNext(event);
+            RunningWork.run(work, () -> actual.onNext(event));
         } catch (RuntimeException | Error thrown) {
             LOG.error("a subscriber threw an exception; its watch is cancelled", thrown);
             cancel();

@@ -8,6 +8,7 @@ import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.client.support.Handover;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -40,6 +41,7 @@ final class Acquisition implements Subscription {
     private final FluxkeeperClient client;
     private final LockSpec spec;
     private final CoreSubscriber<? super Lease> actual;
+    private final @Nullable RunningWork work = RunningWork.current();
     private final Disposable.Swap timeout = Disposables.swap();
 
     /** The waits for a session, a valid lease or the end of a pause. */
@@ -288,8 +290,10 @@ final class Acquisition implements Subscription {
             ended = true;
         }
         try {
-            Handover.emit(actual, lease, () -> OwnZnodes.inBackground(lease.release()));
-            actual.onComplete();
+            RunningWork.run(work, () -> {
+                Handover.emit(lease, () -> actual.onNext(lease), () -> OwnZnodes.inBackground(lease.release()));
+                actual.onComplete();
+            });
         } catch (Error fatal) {
             OwnZnodes.inBackground(lease.release());
             FatalErrors.report(actual, fatal);

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.support.BlockingContext;
+import io.fluxkeeper.client.support.BlockingContext;
 import io.fluxkeeper.core.protocol.LockKind;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.znode.ZnodePath;

@@ -8,6 +8,7 @@ import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ import reactor.core.scheduler.Schedulers;
 /** An error that Reactor rethrows on another thread fails the work that it has broken, and no other. */
 class FatalWorkTest {
     private static final Duration SOON = Duration.ofSeconds(20);
+    private static final int ROUNDS = 50_000;
     private static final Mono<Long> LATER = Mono.delay(Duration.ofMillis(1));
     private static final DistributedLock LOCK = DistributedLock.of("/lock");
 
@@ -102,13 +104,58 @@ class FatalWorkTest {
     }
 
     @Test
-    void unrelatedTasksAreLeftAlone() {
-        Runnable task = () -> {};
-        Mono<Runnable> work = Mono.defer(() -> {
+    void anErrorInATaskThatFollowsACallFailsTheWork() {
+        Mono<Object> task = Mono.defer(() -> crash(1)).subscribeOn(Schedulers.boundedElastic());
+
+        for (Mono<?> call : List.of(
+                client.at("/").get(),
+                client.at("/a").put(1),
+                client.observe("/").next(),
+                Work.blocking(() -> 1),
+                DistributedLock.of("/inner").acquire(client))) {
+            theWorkFailsAndItsLockIsReleased(call.then(task));
+        }
+    }
+
+    @Test
+    void anErrorInASeparateSubscriptionDoesNotFailTheWork() {
+        Mono<String> work = Mono.defer(() -> {
             Mono.fromCallable(() -> crash(1)).subscribeOn(Schedulers.single()).subscribe();
-            return Mono.fromCallable(() -> Schedulers.onSchedule(task)).subscribeOn(Schedulers.single());
+            return Mono.fromCallable(() -> "done").subscribeOn(Schedulers.single());
         });
 
-        assertThat(LOCK.using(client, fence -> work).blockLast(SOON)).isSameAs(task);
+        assertThat(LOCK.using(client, fence -> work).blockLast(SOON)).isEqualTo("done");
+    }
+
+    @Test
+    void theTasksOfTheWorksSubscriberAreLeftAlone() {
+        Runnable task = () -> {};
+
+        assertThat(LOCK.using(client, fence -> LATER)
+                        .map(result -> Schedulers.onSchedule(task))
+                        .blockLast(SOON))
+                .isSameAs(task);
+    }
+
+    private static Mono<Void> loop(int round, CompletableFuture<Void> far) {
+        return Mono.fromCallable(() -> round + 1)
+                .subscribeOn(Schedulers.single())
+                .flatMap(next -> next == ROUNDS && far.complete(null) ? Mono.never() : loop(next, far));
+    }
+
+    @Test
+    void aRecursiveLoopDoesNotOverflowTheStackInsideOrOutsideWork() {
+        CompletableFuture<Void> inside = new CompletableFuture<>();
+        CompletableFuture<Void> outside = new CompletableFuture<>();
+        LOCK.using(client, Mono::just).blockLast(SOON);
+
+        loop(0, outside).subscribe();
+        // Cancelling so long a chain would overflow the stack in Reactor itself.
+        DistributedLock.of("/loop")
+                .using(client, fence -> Mono.fromFuture(() -> loop(0, inside).toFuture(), true))
+                .onErrorComplete()
+                .subscribe();
+
+        assertThat(CompletableFuture.allOf(outside, inside)).succeedsWithin(SOON);
     }
 }

@@ -1,6 +1,10 @@
-package io.fluxkeeper.client.recipe.support;
+package io.fluxkeeper.client.support;
 
+import java.util.ArrayList;
 import java.util.List;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -43,7 +47,40 @@ public final class BlockingContext {
         UNRELATED
     }
 
+    /** Tested when blocking work first asks for a lock. */
+    private static final class Supported {
+        static final boolean STACKS = ReactorAssumptions.holds(
+                Supported::probe, "Work.blocking cannot re-enter a lock, and waits for a lock that it already holds");
+
+        private static boolean probe() {
+            List<Caller> seen = new ArrayList<>();
+            Mono<Boolean> call = new Mono<>() {
+                @Override
+                public void subscribe(CoreSubscriber<? super Boolean> actual) {
+                    seen.add(classify());
+                    Operators.complete(actual);
+                }
+            };
+            Sinks.Empty<Void> sink = Sinks.empty();
+            sink.asMono().then(call).subscribe();
+            isolated(sink::tryEmitEmpty);
+            try {
+                isolated(() -> call.block());
+            } catch (IllegalStateException mustNotBlock) {
+                // A simulation's thread may not block, but the subscription has been made.
+            }
+            isolated(() -> call.subscribe());
+            isolated(() -> call.toFuture().isDone());
+            return seen.equals(List.of(Caller.UNRELATED, Caller.BLOCKS, Caller.SUBSCRIBES, Caller.TAKES_FUTURE));
+        }
+    }
+
     private BlockingContext() {}
+
+    /** Hides the caller's frames from {@link #classify}, which stops at a frame of this class. */
+    private static void isolated(Runnable code) {
+        code.run();
+    }
 
     public static <T> @Nullable T call(ContextView context, Callable<? extends @Nullable T> work) throws Exception {
         CURRENT.set(context);
@@ -63,7 +100,12 @@ public final class BlockingContext {
      * emitting thread, and their context is as empty as that of {@code block()}.
      */
     public static Caller caller() {
-        List<StackWalker.StackFrame> frames = STACK.walk(all -> all.skip(1)
+        return Supported.STACKS ? classify() : Caller.UNRELATED;
+    }
+
+    private static Caller classify() {
+        List<StackWalker.StackFrame> frames = STACK.walk(all -> all.dropWhile(
+ frame -> frame.getDeclaringClass() == BlockingContext.class)
                 .takeWhile(frame -> frame.getDeclaringClass() != BlockingContext.class)
                 .toList());
         int application = 0;
