@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.work;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.RecipeMeters;
+import io.fluxkeeper.client.support.FatalErrors;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -102,7 +103,8 @@ public final class QueueConsumer {
                 .concatWith(Mono.fromSupplier(failure::get).flatMap(Mono::error))
                 .concatWith(Mono.defer(this::failIfClosing))
                 .doFirst(this::open)
-                .doFinally(end -> whenRunning(Claim::ended).subscribe(null, null, resources::dispose));
+                .doFinally(end -> whenRunning(Claim::ended).subscribe(null, null, resources::dispose))
+                .as(FatalErrors::isolate);
     }
 
     private void open() {
