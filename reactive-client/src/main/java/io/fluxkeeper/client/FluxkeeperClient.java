@@ -376,7 +376,8 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      * Closes the client when the result is subscribed to. Blocking programs can use {@link FluxkeeperConnection}
      * instead.
      *
-     * <p>The client first stops any work running in recipes, and waits up to the session timeout for that work to end.
+     * <p>The client stops claiming jobs, gives the running ones their grace period, cancels the remaining work of recipes, and
+     * waits up to the session timeout for that work to stop.
      * After all earlier writes, it closes the session, which deletes the session's ephemeral znodes. Later calls fail
      * with {@link ClientClosedException}.
      *
@@ -389,13 +390,23 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /**
-     * Registers a cleanup step. {@link #close} runs the step to completion while the session is still usable. Recipes
-     * use this to stop their work. If the client is already closing, the step runs immediately.
+     * Completes when shutdown begins: when {@link #close} is subscribed to, or the client's Spring application begins to stop. Also
+     * completes if the client terminates for another reason. Use it to end streams that a graceful shutdown would wait for:
+     *
+     * <pre>{@code client.watch(spec).takeUntilOther(client.closing())}</pre>
+     */
+    public Mono<Void> closing() {
+        return session.shutdown().begun();
+    }
+
+    /**
+     * Registers a cleanup step. {@link #close} runs the step to completion while the session is still usable.
+     * If the client is already closing, the step runs immediately.
      *
      * @return unregisters the step
      */
     public Disposable beforeClose(Mono<Void> step) {
-        return session.beforeClose(step);
+        return session.shutdown().onClose(step);
     }
 
     /**

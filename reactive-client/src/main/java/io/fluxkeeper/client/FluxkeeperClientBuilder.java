@@ -274,8 +274,8 @@ public final class FluxkeeperClientBuilder {
 
     /**
      * Closes the client in a JVM shutdown hook (also on SIGTERM), so that its locks and leadership are released
-     * immediately rather than at session expiry. Shutdown waits up to five seconds for this. The work of recipes is
-     * stopped first.
+     * immediately rather than at session expiry. The exit waits for the stages of {@link FluxkeeperClient#close}:
+     * for the jobs' grace period, up to five seconds for cancelled work, and up to five seconds for the service.
      */
     public FluxkeeperClientBuilder closeOnExit() {
         closeOnExit = true;

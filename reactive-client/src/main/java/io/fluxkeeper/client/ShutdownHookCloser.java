@@ -11,8 +11,8 @@ import reactor.core.publisher.Flux;
  * session expiry.
  */
 final class ShutdownHookCloser {
-    /** The maximum time that JVM shutdown waits for the clients to close. */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    /** How long the exit waits for cancelled work, which may itself be calling {@code System.exit}, and then for the service. */
+    private static final Duration STAGE_MAX = Duration.ofSeconds(5);
 
     private static final Set<FluxkeeperClient> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -30,11 +30,9 @@ final class ShutdownHookCloser {
 
     private static void closeAll() {
         Flux.fromIterable(OPEN)
-                .flatMap(client -> client.close().onErrorComplete())
-                .then()
-                .toFuture()
-                // Reactor's timer may be the thread that has called System.exit. The remaining sessions will expire.
-                .completeOnTimeout(null, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
+                .flatMap(
+                        client -> client.recipeHost().shutdown().closeAtExit(STAGE_MAX),
+                        Integer.MAX_VALUE)
+                .blockLast();
     }
 }

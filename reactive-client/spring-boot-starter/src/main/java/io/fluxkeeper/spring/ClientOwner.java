@@ -14,7 +14,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import reactor.core.publisher.Mono;
 
 /**
- * Starts the client, and closes it after all beans that use it have been destroyed. Draining and closing each wait at most
+ * Starts the client, and closes it after all beans that use it have been destroyed. The confirmation is awaited for at most
  * {@code fluxkeeper.shutdown-timeout}. If Spring closed the client itself, shutdown during an outage would block for
  * the whole request timeout.
  */
@@ -58,20 +58,10 @@ final class ClientOwner implements ApplicationListener<ContextClosedEvent>, Disp
 
     @Override
     public void destroy() {
-        Mono<Void> unconfirmed = Mono.fromRunnable(() ->
-                LOG.warn("Fluxkeeper did not confirm that the session is closed; the session will expire after its"
-                        + " timeout. Either no peer is reachable, or a task that holds a lock did not finish within"
-                        + " fluxkeeper.shutdown-timeout"));
-        client.recipeHost()
-                .drainAndCancel(shutdownTimeout)
-                .timeout(after(shutdownTimeout.multipliedBy(2)), Mono.empty())
-                .then(client.close().timeout(after(shutdownTimeout), unconfirmed))
-                .block();
-    }
-
-    /** A timer for the shutdown. Reactor's own may run on the thread that has called {@code System.exit}, and would never fire. */
-    static Mono<Boolean> after(Duration delay) {
-        return Mono.fromFuture(() ->
-                new CompletableFuture<Boolean>().completeOnTimeout(true, delay.toMillis(), TimeUnit.MILLISECONDS));
+        Mono<Boolean> closed = client.recipeHost().shutdown().closeAtExit(shutdownTimeout);
+        if (!closed.blockOptional().orElseThrow()) {
+            LOG.warn("Fluxkeeper did not confirm within fluxkeeper.shutdown-timeout that the session is closed;"
+                    + " the session will expire after its timeout");
+        }
     }
 }

@@ -23,8 +23,8 @@ public final class FluxkeeperAutoConfiguration {
     }
 
     @Bean
-    ShutdownOrder fluxkeeperShutdownOrder(ConfigurableApplicationContext context) {
-        return new ShutdownOrder(context.getBeanFactory());
+    ShutdownOrder fluxkeeperShutdownOrder(ConfigurableApplicationContext context, FluxkeeperProperties properties) {
+        return new ShutdownOrder(context, properties.shutdownTimeout());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -45,12 +45,6 @@ public final class FluxkeeperAutoConfiguration {
             } catch (IllegalArgumentException wrong) {
                 throw SetupException.ofClient(wrong);
             }
-        }
-
-        @Bean
-        ConsumerShutdown fluxkeeperConsumerShutdown(
-                ClientOwner owner, FluxkeeperProperties properties, ApplicationContext context) {
-            return new ConsumerShutdown(owner.client(), properties.shutdownTimeout(), context);
         }
 
         @Bean(destroyMethod = "")

@@ -1,31 +1,108 @@
 package io.fluxkeeper.spring;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.spring.leader.Leadership;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.core.task.TaskExecutor;
 
 /**
- * Makes Spring destroy its executors before the client and the elections. An executor awaits its jobs while it is destroyed, and
- * Spring does not know that those jobs hold locks of the client's session.
+ * Places the stages of the clients' {@link Shutdown} in Spring's. Claiming stops when the context begins to close, and all work has
+ * stopped before Spring destroys the beans that it uses. The session closes last, because destroy methods may use the client.
  */
-record ShutdownOrder(ConfigurableListableBeanFactory beans) implements ApplicationListener<ContextClosedEvent> {
+final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, SmartLifecycle, Ordered {
+    /** Stops after the web server, so that requests and jobs finish side by side, and before executors and connection factories. */
+    private static final int PHASE = DEFAULT_PHASE - 4096;
+
+    private final ConfigurableApplicationContext context;
+    private final ConfigurableListableBeanFactory beans;
+    private final Duration stopMax;
+    private volatile boolean running;
+
+    /** Empty until the context closes. */
+    private volatile List<Shutdown> shutdowns = List.of();
+
+    ShutdownOrder(ConfigurableApplicationContext context, Duration stopMax) {
+        this.context = context;
+        this.beans = context.getBeanFactory();
+        this.stopMax = stopMax;
+    }
+
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
-        for (Class<?> type : List.of(FluxkeeperClient.class, Leadership.class)) {
-            for (String used : beans.getBeanNamesForType(type, false, false)) {
-                for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
-                    beans.registerDependentBean(used, executor);
-                }
-            }
+        if (!event.getApplicationContext().equals(context)) {
+            return;
         }
+        // A client without a bean definition was created elsewhere, and may outlive this context.
+        shutdowns = namesOf(FluxkeeperClient.class)
+                .filter(beans::containsBeanDefinition)
+                .filter(beans::containsSingleton)
+                .map(name -> beans.getBean(name, FluxkeeperClient.class).recipeHost().shutdown())
+                .toList();
+        shutdowns.forEach(Shutdown::begin);
+
+        // Spring does not know that the jobs of its executors hold locks of the client's session.
+        Stream.concat(namesOf(FluxkeeperClient.class), namesOf(Leadership.class))
+                .forEach(used -> namesOf(Executor.class).forEach(executor -> beans.registerDependentBean(used, executor)));
+        if (beans instanceof DefaultSingletonBeanRegistry registry) {
+            // Spring destroys the bean first that was registered last.
+            registry.registerDisposableBean(ShutdownOrder.class.getName() + ".work", () -> stopWork(registry));
+        }
+    }
+
+    private Stream<String> namesOf(Class<?> type) {
+        return Stream.of(beans.getBeanNamesForType(type, false, false));
+    }
+
+    /** An executor that Spring has left running awaits its jobs when it is destroyed, and those jobs must keep their locks until then. */
+    private void stopWork(DefaultSingletonBeanRegistry registry) {
+        shutdowns.forEach(Shutdown::awaitJobs);
+        namesOf(TaskExecutor.class)
+                .filter(name -> !(registry.getSingleton(name) instanceof Lifecycle executor) || executor.isRunning())
+                .forEach(registry::destroySingleton);
+        shutdowns.forEach(shutdown -> shutdown.stopWork(stopMax));
+    }
+
+    /** The same event makes Spring's executors reject work, and such failures must not count against a job. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
     }
 
     @Override
     public boolean supportsAsyncExecution() {
         return false;
+    }
+
+    @Override
+    public void start() {
+        running = true;
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        shutdowns.forEach(Shutdown::awaitConsumers);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
     }
 }

@@ -134,7 +134,7 @@ class WorkAtShutdownTest {
         Mono<Object> job = Work.withCleanup(
                 Mono.never().doFirst(() -> begun.complete(null)), Mono.fromRunnable(() -> cleaned.complete(null)));
         queue.put(client, 1)
-                .thenMany(queue.process(client, Worker.named("a").grace(PATIENCE), taken -> job))
+                .thenMany(queue.process(client, Worker.named("a").grace(Duration.ofSeconds(1)), taken -> job))
                 .onErrorComplete()
                 .subscribe();
         assertThat(begun).succeedsWithin(PATIENCE);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.session;
 
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.ClientOptions;
 import io.fluxkeeper.client.Freshness;
@@ -98,8 +99,6 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final AtomicInteger peerPins = new AtomicInteger();
 
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
-    private final CloseSteps drainSteps = new CloseSteps();
-    private final CloseSteps closeSteps = new CloseSteps();
     private final SessionStates states;
     private final StaleReads staleReads;
 
@@ -108,7 +107,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     private final SessionEvents events = new SessionEvents();
     private final Sinks.Empty<Void> closed = Sinks.empty();
-    private final Sinks.Empty<Void> drained = Sinks.empty();
+    private final Shutdown shutdown = new Shutdown(this::effectiveTimeout, this::closeSession, closed.asMono());
     private final Disposable.Swap watchdog = Disposables.swap();
 
     private @Nullable Link link;
@@ -397,38 +396,22 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     /** Closes the session after all earlier writes, and completes when it is closed. Thread-safe. */
     public Mono<Void> close() {
         return Mono.defer(() -> {
-            drainSteps.run(closeStepMax(), this::endDrain);
+            shutdown.close();
             return closed.asMono();
         });
     }
 
-    @Override
-    public Mono<Void> drainAndCancel(Duration drainMax) {
-        return Mono.defer(() -> {
-            drainSteps.run(closeStepMax(), this::endDrain);
-            return drained.asMono().timeout(drainMax, Mono.fromRunnable(this::endDrain));
-        });
+    private void closeSession() {
+        loop.execute(this::beginClose);
     }
 
-    private void endDrain() {
-        closeSteps.run(closeStepMax(), () -> loop.execute(this::beginClose));
-        drained.tryEmitEmpty();
-    }
-
-    private Duration closeStepMax() {
+    private Duration effectiveTimeout() {
         return options.session() ? timeout() : options.sessionTimeout();
     }
 
-    /**
-     * Registers a step that {@link #close} runs and waits for. Disposing the result unregisters the step. Thread-safe.
-     */
-    public Disposable beforeClose(Mono<Void> step) {
-        return closeSteps.add(step);
-    }
-
     @Override
-    public Disposable drainBeforeClose(Mono<Void> step) {
-        return drainSteps.add(step);
+    public Shutdown shutdown() {
+        return shutdown;
     }
 
     /** The state that recipes keep for this client. Thread-safe. */
@@ -928,7 +911,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
         @Override
         public Duration sessionTimeout() {
-            return closeStepMax();
+            return effectiveTimeout();
         }
 
         @Override

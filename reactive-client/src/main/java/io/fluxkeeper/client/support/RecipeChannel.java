@@ -22,11 +22,7 @@ public interface RecipeChannel {
 
         RecipeChannel newChannel(SessionId session, Listener listener);
 
-        /** Registers a step that closing the client awaits before it cancels any work. Disposing of the result unregisters it. */
-        Disposable drainBeforeClose(Mono<Void> step);
-
-        /** Begins to close the client. Completes when the drain is over or has been cut short, and the remaining work is cancelled. */
-        Mono<Void> drainAndCancel(Duration drainMax);
+        Shutdown shutdown();
     }
 
     /** Called on the client's event loop. */

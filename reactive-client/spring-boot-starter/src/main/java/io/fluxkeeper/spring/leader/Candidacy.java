@@ -34,7 +34,7 @@ final class Candidacy {
     private volatile boolean joined;
     private volatile boolean held;
 
-    /** Whether the application uses the election outside {@link LeaderOnly} methods, in work whose end this class cannot see. */
+    /** Whether the application has called {@link Leadership#standFor}, for work whose end this class cannot see. */
     private volatile boolean usedDirectly;
 
     private volatile @Nullable LeaderTask latest;
@@ -95,10 +95,7 @@ final class Candidacy {
     }
 
     void markUsedDirectly() {
-        if (!usedDirectly
-                && currentTask().filter(LeaderTask::runsOnCurrentThread).isEmpty()) {
-            usedDirectly = true;
-        }
+        usedDirectly = true;
     }
 
     /** Keeps a successor from taking over until the result is disposed, even after {@link #withdraw}. */

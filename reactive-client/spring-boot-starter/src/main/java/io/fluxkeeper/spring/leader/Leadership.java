@@ -1,5 +1,7 @@
 package io.fluxkeeper.spring.leader;
 
+import reactor.core.publisher.Mono;
+import java.util.Objects;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -51,6 +53,9 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private volatile boolean running;
     private volatile boolean closing;
 
+    /** The {@link System#nanoTime} at which shutdown cancels the methods that return a {@code Mono}. */
+    private volatile long monoDeadline;
+
     /**
      * @param path the parent znode of the elections; null if neither a path nor an application name is configured
      * @param gracePeriod how long running methods may continue at shutdown before they are interrupted
@@ -71,14 +76,13 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         this.context = context;
     }
 
-    /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance is already a candidate. */
+    /**
+     * Joins the named election for work outside {@link LeaderOnly} methods. The starter cannot see when such work ends, so at shutdown
+     * this instance keeps the election until Spring has awaited its requests and executors. Idempotent.
+     */
     public void standFor(String election) {
         join(election);
-        markUsedDirectly(election);
-    }
-
-    private void markUsedDirectly(String election) {
-        Optional.ofNullable(candidacies.get(election)).ifPresent(Candidacy::markUsedDirectly);
+        Objects.requireNonNull(candidacies.get(election)).markUsedDirectly();
     }
 
     synchronized void join(String election) {
@@ -133,7 +137,6 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
      * {@link LeaderOnly} method never gets a later term than the one in which it began.
      */
     public Optional<Term> term(String election) {
-        markUsedDirectly(election);
         return leaderTask(election).map(LeaderTask::term);
     }
 
@@ -168,12 +171,13 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     @EventListener
     synchronized void onClosing(ContextClosedEvent event) {
         if (event.getApplicationContext().equals(context)) {
-            closing = true;
             long now = System.nanoTime();
+            monoDeadline = now + shutdownTimeout.toNanos();
+            closing = true;
             long blockingDeadline = now + phaseTimeout.plus(gracePeriod).toNanos();
             candidacies
                     .values()
-                    .forEach(election -> election.leaveWhenIdle(blockingDeadline, now + shutdownTimeout.toNanos()));
+                    .forEach(election -> election.leaveWhenIdle(blockingDeadline, monoDeadline));
         }
     }
 
@@ -189,10 +193,11 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         long deadline = now + gracePeriod.toNanos();
         candidacies
                 .values()
-                .forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline, now)));
+                .forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline, closing ? monoDeadline : now)));
 
         if (executorsWillWait) {
             candidacies.values().forEach(election -> keptForExecutors.add(election.holdIfUsedDirectly()));
+            client.recipeHost().shutdown().onStop(Mono.fromRunnable(keptForExecutors::dispose));
         }
         Flux.fromIterable(candidacies.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
@@ -78,6 +79,13 @@ final class Acquisition implements Subscription {
         if (deadlock != null) {
             waiting.add(deadlock);
         }
+        // The lock must not be granted while the application closes what the work needs. The session's end fails waiters too.
+        Shutdown shutdown = client.recipeHost().shutdown();
+        waiting.add(shutdown.onStop(Mono.fromRunnable(() -> {
+            if (!shutdown.isClosing()) {
+                fail(Shutdown.stopped());
+            }
+        })));
         Duration longest = spec.timeout();
         if (longest != null) {
             // A try-lock waits for no other contender, but it must not wait for the service indefinitely either.

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.recipe.support.WorkScope.AtShutdown;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Children;
@@ -52,16 +53,16 @@ public final class DistributedLock {
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
-        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context, spec)));
+        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context, spec), AtShutdown.CANCEL_AND_FAIL));
     }
 
     private <T> Flux<T> using(
             FluxkeeperClient client,
             Function<Fence, ? extends Publisher<? extends T>> work,
-            @Nullable HeldLocks outer) {
+            @Nullable HeldLocks outer, AtShutdown atShutdown) {
         return Flux.usingWhen(
                 acquire(client),
-                lease -> lease.run(work, outer),
+                lease -> lease.run(work, outer, atShutdown),
                 Lease::release,
                 (lease, failure) -> {
                     // The client may be disconnected, so report the failure without waiting for the release.

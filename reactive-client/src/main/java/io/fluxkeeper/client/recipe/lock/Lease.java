@@ -87,11 +87,11 @@ public final class Lease implements AutoCloseable {
     }
 
     /** Runs the work until the lease is over. {@link #release} then waits until the work has stopped. */
-    <T> Flux<T> run(Function<Fence, ? extends Publisher<? extends T>> work, @Nullable HeldLocks outer) {
+    <T> Flux<T> run(Function<Fence, ? extends Publisher<? extends T>> work, @Nullable HeldLocks outer, WorkScope.AtShutdown atShutdown) {
         return scope.run(
                 () -> Flux.<T>from(OverrunDetector.nonNull(work.apply(grant.fence)))
                         .contextWrite(context -> HeldLocks.add(context, grant, outer)),
-                over().then(Mono.error(() -> new LeaseLostException(grant.description, null))));
+                over().then(Mono.error(() -> new LeaseLostException(grant.description, null))), atShutdown);
     }
 
     /** Releases the lock, and waits up to the session timeout for the release. Does not wait on an event loop. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.support.FatalErrors;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +25,15 @@ import reactor.util.context.ContextView;
 public final class WorkScope {
     private static final Logger LOG = LoggerFactory.getLogger(WorkScope.class);
     private static final int STOPPED = -1;
+
+    /** What a shutdown does before it waits for the work to stop. */
+    public enum AtShutdown {
+        /** The stream stays open, so that the recipe ends in the usual way when the session ends. */
+        CANCEL,
+        /** Like {@link #CANCEL}, but fails the stream if the session stays open, because the application may wait for the stream first. */
+        CANCEL_AND_FAIL,
+        AWAIT
+    }
 
     private final String description;
     private final LeaseTimer lease;
@@ -90,24 +100,33 @@ public final class WorkScope {
      * @param stop must complete or fail no later than the end of the session
      */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, Mono<Void> stop) {
+        return run(work, stop, AtShutdown.CANCEL);
+    }
+
+    /** Like {@link #run(Supplier, Mono)}, for a recipe that chooses what a shutdown does. */
+    public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, Mono<Void> stop, AtShutdown atShutdown) {
         Mono<T> settled = Mono.defer(() -> holds.get() == STOPPED
                 ? Mono.empty()
                 : Mono.firstWithSignal(stopped(), Mono.defer(lease::awaitExpiry))
                         .then(Mono.empty()));
-        return new Until<>(untilClosing(OverrunDetector.<T>monitor(description, work)), stop, Until.Then.COMPLETE)
+        return new Until<>(untilShutdown(OverrunDetector.<T>monitor(description, work), atShutdown), stop, Until.Then.COMPLETE)
                 .onErrorResume(failure -> settled.then(Mono.error(failure)))
                 .concatWith(settled);
     }
 
-    /**
-     * Cancels the work when the client begins to close. The returned stream then stays open, so that the recipe ends in
-     * the usual way when the session ends. A fatal error in the work also cancels it, and fails the stream.
-     */
-    private <T> Flux<T> untilClosing(Flux<T> work) {
+    /** Lets a shutdown stop the work and wait for it. A fatal error in the work cancels it too, and fails the stream. */
+    private <T> Flux<T> untilShutdown(Flux<T> work, AtShutdown atShutdown) {
         return Flux.deferContextual(context -> {
+            Shutdown shutdown = lease.client().recipeHost().shutdown();
             Sinks.Empty<Void> closing = Sinks.empty();
-            whenStopped(lease.client()
-                    .beforeClose(Mono.fromRunnable(closing::tryEmitEmpty).then(stopped())));
+            whenStopped(shutdown.onStop(Mono.defer(() -> {
+                if (atShutdown == AtShutdown.CANCEL_AND_FAIL && !shutdown.isClosing()) {
+                    closing.tryEmitError(Shutdown.stopped());
+                } else if (atShutdown != AtShutdown.AWAIT) {
+                    closing.tryEmitEmpty();
+                }
+                return stopped();
+            })));
             return new Until<>(
                     track(FatalErrors.intercept(work, context, closing::tryEmitError), context),
                     closing.asMono(),

@@ -14,7 +14,6 @@ import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
-import io.fluxkeeper.client.recipe.work.ApplicationShutdown;
 import io.fluxkeeper.client.recipe.work.CommitWrites;
 import io.fluxkeeper.client.recipe.work.JobFailures;
 import io.fluxkeeper.client.recipe.work.RetryRules;
@@ -141,12 +140,11 @@ final class PageRunner {
         return failure instanceof RefusedException refused && znode.equals(refused.path());
     }
 
-    /** A shutdown makes healthy tasks fail, so such a failure counts only if the page stays with this worker. */
+    /** A shutdown makes healthy tasks fail, so such a failure does not count, and the page waits for its next worker. */
     private Mono<Outcome> fail(int task, PageState state, int version, Throwable why) {
-        Mono<Outcome> counted = Mono.defer(() -> countFailure(task, state, version, why));
-        return ApplicationShutdown.of(run.client()).hasBegun()
-                ? page.leaving().then(Mono.<Outcome>empty()).timeout(ApplicationShutdown.WAIT_MAX, counted)
-                : counted;
+        return run.client().recipeHost().shutdown().hasBegun()
+                ? page.leaving().then(Mono.empty())
+                : Mono.defer(() -> countFailure(task, state, version, why));
     }
 
     private Mono<Outcome> countFailure(int task, PageState state, int version, Throwable why) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.RecipeMeters;
@@ -66,7 +67,7 @@ public final class QueueConsumer {
     private final RetryRules rules;
     private final CrashGuard crashes;
     private final JobFailures failures;
-    private final ApplicationShutdown shutdown;
+    private final Shutdown shutdown;
     private final Disposable.Composite resources = Disposables.composite();
     private final Sinks.Empty<Void> stopping = Sinks.empty();
     private final AtomicInteger failuresInARow = new AtomicInteger();
@@ -89,7 +90,7 @@ public final class QueueConsumer {
         this.client = client;
         this.spec = spec;
         this.rules = rules;
-        this.shutdown = ApplicationShutdown.of(client);
+        this.shutdown = client.recipeHost().shutdown();
         this.crashes = new CrashGuard(client, spec, rules);
         this.failures = new JobFailures(client, spec.recipe(), rules);
     }
@@ -108,20 +109,25 @@ public final class QueueConsumer {
     }
 
     private void open() {
-        resources.add(client.recipeHost().drainBeforeClose(Mono.defer(() -> {
+        resources.add(shutdown.onDrain(closeGrace(), spec.untilEmpty(), Mono.defer(() -> {
             closing = true;
             stop();
-            return whenRunning(Claim::endedOrExpired).timeout(closeGrace(), Mono.empty());
+            return whenRunning(Claim::endedOrExpired).timeout(closeGrace(), Mono.fromRunnable(this::cancelWork));
         })));
         startedAfterClose = closing;
-        resources.add(client.beforeClose(Mono.fromRunnable(this::cancelWork).then(whenRunning(Claim::endedOrExpired))));
+        resources.add(shutdown.onStop(Mono.fromRunnable(this::cancelWork).then(whenRunning(Claim::endedOrExpired))));
         resources.add(RecipeMeters.of(client)
                 .sampleQueue(spec.recipe(), Mono.defer(() -> QueueBacklog.of(client, spec.queue()))));
     }
 
     private <R> Mono<R> failIfClosing() {
         Mono<Long> delay = startedAfterClose ? Mono.delay(CLOSED_DELAY) : Mono.empty();
-        return closing ? client.sessionEvents().then(delay).then(Mono.error(ClientClosedException::new)) : Mono.empty();
+        if (!closing) {
+            return Mono.empty();
+        }
+        return shutdown.isClosing()
+                ? client.sessionEvents().then(delay).then(Mono.error(ClientClosedException::new))
+                : delay.then(Mono.error(Shutdown::stopped));
     }
 
     private Duration closeGrace() {
@@ -132,9 +138,6 @@ public final class QueueConsumer {
 
     private Flux<Claim> claims() {
         Flux<Claim> claims = Flux.defer(() -> stopped ? Flux.empty() : ClaimSource.claims(client, spec));
-        if (!spec.untilEmpty()) { // a run has an end, which the application may be waiting for
-            claims = pausedAtShutdown(claims);
-        }
         if (spec.concurrencyMax() > spec.concurrency()) {
             Semaphore slowSlots = new Semaphore(spec.concurrencyMax() - spec.concurrency());
             claims = claims.flatMap(
@@ -143,16 +146,6 @@ public final class QueueConsumer {
                     spec.concurrency());
         }
         return claims.takeUntilOther(stopping.asMono());
-    }
-
-    private Flux<Claim> pausedAtShutdown(Flux<Claim> claims) {
-        Sinks.Empty<Void> paused = Sinks.empty();
-        resources.add(shutdown.onPause(Mono.defer(() -> {
-            paused.tryEmitEmpty();
-            return whenRunning(Claim::endedOrExpired).timeout(closeGrace(), Mono.empty());
-        })));
-        return claims.takeUntilOther(paused.asMono())
-                .concatWith(claims.delaySubscription(ApplicationShutdown.WAIT_MAX));
     }
 
     /** Completes when the job has ended, or has moved to a slot for slow jobs. */
@@ -252,8 +245,7 @@ public final class QueueConsumer {
         LOG.info("the work on {} failed while the application is shutting down: {}", claim.path(), why.toString());
         return Mono.firstWithSignal(
                 stopping.asMono().then(Mono.error(Claim.Lost::new)),
-                claim.lost(),
-                Mono.delay(ApplicationShutdown.WAIT_MAX));
+claim.lost());
     }
 
     /** Logs a warning if the subscriber cancels before it has received the results of all removed elements. */

@@ -17,7 +17,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.partition.Worker;
-import io.fluxkeeper.client.recipe.work.ApplicationShutdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,20 +136,59 @@ class JobShutdownTest {
     }
 
     @Test
-    void aShutdownThatWaitsForAQueueDoesNotHang() {
+    void aGracePeriodMayExceedTheSessionTimeout() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 1));
+            FluxkeeperClient closing = ensemble.client();
+            QUEUE.process(closing, WORKER.grace(ofMinutes(3)), taken -> job(taken.value(), ofMinutes(2)))
+                    .onErrorComplete()
+                    .subscribe();
+            ensemble.runUntil(() -> started.size() == 1);
+
+            closing.close().subscribe();
+            ensemble.runFor(ofMinutes(3));
+
+            assertThat(ensemble.await(QUEUE.size(client))).isZero();
+        });
+    }
+
+    @Test
+    void aConsumerEndsForGoodWhenItsApplicationBeginsToStop() {
         simulate((ensemble, client) -> {
             ensemble.await(fill(client, 6));
+            List<Throwable> failures = new ArrayList<>();
             QUEUE.attempts(1)
-                    .process(client, 2, taken -> Mono.delay(ofSeconds(2)).map(now -> 1 / taken.value()))
+                    .process(client, WORKER.concurrency(3).grace(ofSeconds(3)), taken -> job(taken.value(), ofSeconds(taken.value() == 2 ? 10 : 2))
+                            .map(number -> 1 / number))
+                    .doOnError(failures::add)
+                    .retry(1)
+                    .onErrorComplete()
                     .subscribe();
             ensemble.runFor(ofSeconds(1));
-            ApplicationShutdown.of(client).begin();
-            ensemble.await(ApplicationShutdown.of(client).pauseConsumers());
-            ensemble.runFor(ofSeconds(30));
+
+            client.recipeHost().shutdown().begin();
+            ensemble.runFor(ofMinutes(2));
+
+            assertThat(started).containsExactly(0, 1, 2);
+            assertThat(failures).hasSize(2).hasOnlyElementsOfType(ClientClosedException.class);
             assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(5);
-            ensemble.runFor(ofSeconds(45));
-            assertThat(ensemble.await(QUEUE.size(client))).isZero();
-            assertThat(ensemble.await(QUEUE.failed(client).count())).isOne();
+            assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+        });
+    }
+
+    @Test
+    void closingIsSignalledBeforeTheGracePeriod() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 1));
+            QUEUE.consume(client, 1, n -> job(n, ofMinutes(1))).onErrorComplete().subscribe();
+            var signal = client.closing().toFuture();
+            ensemble.runUntil(() -> started.size() == 1);
+            assertThat(signal).isNotDone();
+
+            var closed = client.close().toFuture();
+
+            assertThat(signal).isDone();
+            assertThat(closed).isNotDone();
         });
     }
 }

@@ -14,7 +14,6 @@ import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.task.Progress;
-import io.fluxkeeper.client.recipe.work.ApplicationShutdown;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +137,7 @@ class OlderTaskProgramsTest {
         simulate((ensemble, client) -> {
             ensemble.await(submitByPage(client));
             FluxkeeperClient own = ensemble.client();
-            ApplicationShutdown.of(own).begin();
+            own.recipeHost().shutdown().begin();
             RUN.work(own, WORKER, task -> Mono.error(new IllegalStateException("the pool is closed")))
                     .onErrorComplete()
                     .subscribe();

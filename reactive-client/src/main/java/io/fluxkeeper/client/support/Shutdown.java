@@ -1,0 +1,178 @@
+package io.fluxkeeper.client.support;
+
+import io.fluxkeeper.client.ClientClosedException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * The one order in which a client shuts down: it stops claiming, gives running jobs their grace period, cancels the remaining work,
+ * waits for that work to stop, and closes the session. {@link #close} goes through all stages. An application that has steps of its
+ * own in between calls the earlier stages first. Thread-safe.
+ */
+public final class Shutdown {
+    private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+
+    private final Supplier<Duration> sessionTimeout;
+    private final Runnable closeSession;
+    private final Mono<Void> closed;
+    private final Sinks.Empty<Void> begun = Sinks.empty();
+    private final CloseSteps consumers = new CloseSteps();
+    private final CloseSteps taskWorkers = new CloseSteps();
+    private final CloseSteps work = new CloseSteps();
+    private final CloseSteps cleanups = new CloseSteps();
+    private final AtomicLong longestGraceMillis = new AtomicLong();
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile boolean hasBegun;
+
+    /**
+     * @param closeSession must be idempotent
+     * @param closed completes when the client has terminated
+     */
+    public Shutdown(Supplier<Duration> sessionTimeout, Runnable closeSession, Mono<Void> closed) {
+        this.sessionTimeout = sessionTimeout;
+        this.closeSession = closeSession;
+        this.closed = closed;
+    }
+
+    /** The failure of a recipe that the application's shutdown has stopped while the session is still open. */
+    public static ClientClosedException stopped() {
+        return new ClientClosedException("the application is shutting down", null);
+    }
+
+    /**
+     * Registers the drain of a consumer until the result is disposed.
+     *
+     * @param awaited whether the jobs have an end, for which the application's requests may wait. {@link #begin} leaves those running
+     * @param drain must stop claiming, and complete when the running jobs have ended or were cancelled after the grace period
+     */
+    public Disposable onDrain(Duration grace, boolean awaited, Mono<Void> drain) {
+        longestGraceMillis.accumulateAndGet(TimeUnit.MILLISECONDS.convert(grace), Math::max);
+        return (awaited ? taskWorkers : consumers).add(drain);
+    }
+
+    /** Registers a step that cancels some work and completes when it has stopped, until the result is disposed. */
+    public Disposable onStop(Mono<Void> step) {
+        return work.add(step);
+    }
+
+    /** Registers a step that runs just before the session closes, until the result is disposed. */
+    public Disposable onClose(Mono<Void> step) {
+        return cleanups.add(step);
+    }
+
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Whether the session closes as soon as the work has stopped. */
+    public boolean isClosing() {
+        return closing.get();
+    }
+
+    /** Completes when the shutdown begins, or the client terminates without one. */
+    public Mono<Void> begun() {
+        return Mono.firstWithSignal(begun.asMono(), closed);
+    }
+
+    /** Emits the signal of {@link #begun}, and starts to drain the consumers of queues. */
+    public void begin() {
+        hasBegun = true;
+        consumers.start();
+        begun.tryEmitEmpty();
+    }
+
+    /** Blocks until the jobs of queues have ended or were cancelled. */
+    public void awaitConsumers() {
+        begin();
+        withinGrace(consumers.start(), Shutdown::exitTimer).block();
+    }
+
+    /** Blocks until the jobs of queues and the tasks have ended or were cancelled. */
+    public void awaitJobs() {
+        drain(Shutdown::exitTimer).block();
+    }
+
+    /**
+     * Cancels the work that is running after {@link #awaitJobs}, and blocks until it has stopped. The session stays open, and new work
+     * may take locks. If the work has not stopped in time, closes the session instead, so that the work's fenced writes are rejected.
+     */
+    public void stopWork(Duration stopMax) {
+        awaitJobs();
+        Mono<Void> giveUp = overdue(stopMax, Shutdown::exitTimer).doOnSuccess(late -> {
+            closing.set(true);
+            closeSession.run();
+        });
+        Mono.firstWithSignal(work.runRegistered(), giveUp).block();
+    }
+
+    /** Goes through the remaining stages, and waits up to the session timeout for cancelled work. Only the first call has an effect. */
+    public void close() {
+        if (!closing.getAndSet(true)) {
+            finish(sessionTimeout.get(), Mono::delay);
+        }
+    }
+
+    /**
+     * Like {@link #close}, for a process that is exiting. Emits whether the client has terminated in time.
+     *
+     * @param stageMax how long to wait for cancelled work, but no longer than the session timeout, and then for the service
+     */
+    public Mono<Boolean> closeAtExit(Duration stageMax) {
+        return Mono.defer(() -> {
+            closing.set(true);
+            Duration timeout = sessionTimeout.get();
+            Mono<Boolean> unconfirmed = finish(stageMax.compareTo(timeout) < 0 ? stageMax : timeout, Shutdown::exitTimer)
+                    .then(exitTimer(stageMax))
+                    .thenReturn(false);
+            return Mono.firstWithSignal(closed.thenReturn(true), unconfirmed);
+        });
+    }
+
+    /** The result completes when the session has been told to close. */
+    private Mono<Void> finish(Duration stopMax, Function<Duration, Mono<?>> timer) {
+        Sinks.Empty<Void> told = Sinks.empty();
+        drain(timer)
+                .then(Mono.defer(
+                        () -> Mono.firstWithSignal(work.start().and(cleanups.start()), overdue(stopMax, timer))))
+                .onErrorComplete() // the application may have disposed of Reactor's schedulers
+                .doOnTerminate(closeSession)
+                .subscribe(null, null, told::tryEmitEmpty);
+        return told.asMono();
+    }
+
+    private Mono<Void> drain(Function<Duration, Mono<?>> timer) {
+        begin();
+        return withinGrace(consumers.start().and(taskWorkers.start()), timer);
+    }
+
+    /** Each consumer keeps its own grace period, but with a timer that may not fire at exit. */
+    private Mono<Void> withinGrace(Mono<Void> drained, Function<Duration, Mono<?>> timer) {
+        Mono<?> latest = Mono.defer(() -> timer.apply(Duration.ofMillis(longestGraceMillis.get())));
+        return Mono.firstWithSignal(drained, latest.then()).onErrorComplete();
+    }
+
+    private static Mono<Void> overdue(Duration stopMax, Function<Duration, Mono<?>> timer) {
+        return timer.apply(stopMax)
+                .doOnNext(late -> LOG.warn(
+                        "running recipes did not stop within {} ms; closing the client anyway. If their cleanup needs more"
+                                + " time, see the limits under \"Closing\" in client.md",
+                        stopMax.toMillis()))
+                .then();
+    }
+
+    /** Reactor's timer may run on the thread that has called {@code System.exit}, and would then never fire. */
+    private static Mono<Boolean> exitTimer(Duration delay) {
+        return Mono.fromFuture(() ->
+                new CompletableFuture<Boolean>().completeOnTimeout(true, delay.toMillis(), TimeUnit.MILLISECONDS));
+    }
+}
