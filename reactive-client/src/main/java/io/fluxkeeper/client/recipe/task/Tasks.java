@@ -17,8 +17,8 @@ import io.fluxkeeper.client.recipe.support.Plan;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.RetryRules;
-import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -246,7 +246,8 @@ public final class Tasks<I, R> {
                             : found.map(run ->
                                             running.work(run, rules(run.plan())).thenReturn(true))
                                     .orElseGet(Mono::empty));
-            return Mono.firstWithSignal(running.drained(), FatalErrors.isolate(ended).next().then());
+            return Mono.firstWithSignal(
+                    running.drained(), FatalErrors.isolate(ended).next().then());
         });
     }
 

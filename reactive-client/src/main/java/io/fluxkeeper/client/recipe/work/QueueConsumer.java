@@ -1,10 +1,10 @@
 package io.fluxkeeper.client.recipe.work;
 
-import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.RecipeMeters;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.Shutdown;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -243,9 +243,7 @@ public final class QueueConsumer {
             return Mono.empty();
         }
         LOG.info("the work on {} failed while the application is shutting down: {}", claim.path(), why.toString());
-        return Mono.firstWithSignal(
-                stopping.asMono().then(Mono.error(Claim.Lost::new)),
-claim.lost());
+        return Mono.firstWithSignal(stopping.asMono().then(Mono.error(Claim.Lost::new)), claim.lost());
     }
 
     /** Logs a warning if the subscriber cancels before it has received the results of all removed elements. */
