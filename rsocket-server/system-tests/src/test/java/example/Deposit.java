@@ -41,8 +41,7 @@ public final class Deposit {
 
     /** Emits the balance after the payment. */
     Mono<Long> pay(String payment, long amount) {
-        Mono<Long> underLock =
-                LOCK.using(client, fence -> book(fence, payment, amount)).single();
+        Mono<Long> underLock = LOCK.withLock(client, fence -> book(fence, payment, amount));
         return account.create(0L, spec -> spec.orGet())
                 .then(underLock)
                 .retryWhen(Retry.backoff(5, Duration.ofMillis(100)).filter(Deposit::wasInterrupted));

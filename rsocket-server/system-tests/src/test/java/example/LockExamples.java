@@ -2,9 +2,9 @@ package example;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.LockBusyException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import java.time.Duration;
-import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
 /** Work that needs a lock. */
@@ -14,7 +14,7 @@ public final class LockExamples {
     /** Adds to a balance; only one process does so at a time. */
     public static Mono<Void> deposit(FluxkeeperClient client, int amount) {
         return DistributedLock.of("/locks/account-7")
-                .using(
+                .withLock(
                         client,
                         fence -> client.at("/accounts/7")
                                 .value(Integer.class)
@@ -28,8 +28,7 @@ public final class LockExamples {
                 .and(LockSpec.permits("/locks/reports", 1, 3))
                 .waitAtMost(Duration.ofSeconds(5));
         return DistributedLock.of(spec)
-                .using(client, fence -> report)
-                .onErrorResume(TimeoutException.class, busy -> Mono.just("busy, try again later"))
-                .next();
+                .withLock(client, fence -> report)
+                .onErrorReturn(LockBusyException.class, "busy, try again later");
     }
 }

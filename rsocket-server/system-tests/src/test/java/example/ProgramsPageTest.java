@@ -114,10 +114,11 @@ class ProgramsPageTest {
     }
 
     @Test
-    void aCancelledDepositBooksNothingAndReleasesTheLock() {
+    void aCancelledDepositKeepsTheLockUntilItIsBooked() {
         CompletableFuture<Boolean> holding = new CompletableFuture<>();
-        Mono<?> endless = Mono.never().doOnSubscribe(any -> holding.complete(true));
-        Disposable first = new Deposit(newClient(), endless).pay("first", 1).subscribe();
+        CompletableFuture<Boolean> approved = new CompletableFuture<>();
+        Mono<?> approval = Mono.fromFuture(approved).doOnSubscribe(any -> holding.complete(true));
+        Disposable first = new Deposit(newClient(), approval).pay("first", 1).subscribe();
         assertThat(holding).succeedsWithin(SOON);
         CompletableFuture<Long> second =
                 new Deposit(client, Mono.empty()).pay("second", 2).toFuture();
@@ -125,8 +126,9 @@ class ProgramsPageTest {
                 .until(() -> client.at("/locks/account").childNames().count().block(SOON), count -> count == 2);
 
         first.dispose();
+        approved.complete(true);
 
-        assertThat(second).succeedsWithin(SOON).isEqualTo(2L);
+        assertThat(second).succeedsWithin(SOON).isEqualTo(3L);
     }
 
     @Test

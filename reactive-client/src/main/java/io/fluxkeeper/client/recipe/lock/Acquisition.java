@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
@@ -9,8 +8,9 @@ import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.support.FatalErrors;
-import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.client.support.Handover;
+import io.fluxkeeper.client.support.RunningWork;
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -79,7 +79,8 @@ final class Acquisition implements Subscription {
         if (deadlock != null) {
             waiting.add(deadlock);
         }
-        // The lock must not be granted while the application closes what the work needs. The session's end fails waiters too.
+        // The lock must not be granted while the application closes what the work needs. The session's end fails
+        // waiters too.
         Shutdown shutdown = client.recipeHost().shutdown();
         waiting.add(shutdown.onStop(Mono.fromRunnable(() -> {
             if (!shutdown.isClosing()) {
@@ -109,7 +110,7 @@ final class Acquisition implements Subscription {
         }
         String conflict = held.conflict(client, spec);
         if (conflict != null) {
-            fail(spec.timeout() == null ? new LockReentryException(conflict) : new TimeoutException(conflict));
+            fail(spec.timeout() == null ? new LockReentryException(conflict) : new LockBusyException(conflict));
         }
         return conflict != null;
     }
@@ -121,7 +122,7 @@ final class Acquisition implements Subscription {
             return new TimeoutException(
                     "the lock on " + spec + " could not be acquired within " + waited.toMillis() + " ms: " + reason);
         }
-        return new TimeoutException("the lock on " + spec + " is already held"
+        return new LockBusyException("the lock on " + spec + " is already held"
                 + (waited.isZero() ? "" : " and was not released within " + waited.toMillis() + " ms"));
     }
 

@@ -1,10 +1,11 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.client.recipe.support.WorkScope.AtShutdown;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.RecipeMeters;
+import io.fluxkeeper.client.recipe.support.WorkScope.AtShutdown;
+import io.fluxkeeper.client.support.FatalErrors;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ import reactor.core.publisher.Mono;
  * expiry and rejoins at the back of the queue.
  *
  * <pre>{@code
- * DistributedLock.of("/locks/account-7").using(client, fence -> book(fence)).subscribe();
+ * DistributedLock.of("/locks/account-7").withLock(client, fence -> book(fence)).subscribe();
  * }</pre>
  */
 public final class DistributedLock {
@@ -46,20 +47,39 @@ public final class DistributedLock {
     }
 
     /**
-     * Subscribes to the work once the lock is acquired, and releases the lock when the work ends or is cancelled. If
+     * Acquires the lock, runs the work to its end, releases the lock, and then emits the work's result. A caller that cancels stops
+     * waiting for the lock, but work that has begun goes on and keeps the lock. A shutdown waits for it too. Only the loss of the
+     * lease cancels the work, and the result then fails with {@link LeaseLostException}.
+     *
+     * @param work is called on the client's event loop and must not block there; it may switch to another scheduler
+     */
+    public <T> Mono<T> withLock(FluxkeeperClient client, Function<Fence, ? extends Mono<? extends T>> work) {
+        return FatalErrors.guard(Mono.create(caller -> {
+            DetachedWork<T> detached = new DetachedWork<>(client, spec, caller);
+            HeldLocks outer = HeldLocks.of(caller.contextView(), spec);
+            detached.subscribe(FatalErrors.isolate(
+                    this.<T>using(client, fence -> detached.begin(work, fence), outer, AtShutdown.AWAIT)));
+        }));
+    }
+
+    /**
+     * Like {@link #withLock}, for work that streams or has no end, and that the caller can cancel. The lock is released as soon as
+     * the work ends or is cancelled, so code that a cancellation does not stop must be wrapped in {@link Work}. If
      * the service has been unreachable for almost the session timeout, the work is cancelled before another client can
      * acquire the lock, and the stream fails with {@link LeaseLostException}.
      *
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
-        return Flux.deferContextual(context -> using(client, work, HeldLocks.of(context, spec), AtShutdown.CANCEL_AND_FAIL));
+        return Flux.deferContextual(
+                context -> using(client, work, HeldLocks.of(context, spec), AtShutdown.CANCEL_AND_FAIL));
     }
 
     private <T> Flux<T> using(
             FluxkeeperClient client,
             Function<Fence, ? extends Publisher<? extends T>> work,
-            @Nullable HeldLocks outer, AtShutdown atShutdown) {
+            @Nullable HeldLocks outer,
+            AtShutdown atShutdown) {
         return Flux.usingWhen(
                 acquire(client),
                 lease -> lease.run(work, outer, atShutdown),

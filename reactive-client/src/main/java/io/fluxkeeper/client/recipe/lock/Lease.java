@@ -17,7 +17,7 @@ import reactor.core.publisher.Sinks;
 
 /**
  * An acquired lock. It belongs to this object rather than to a thread, and is held until it is released or its session
- * ends. {@link DistributedLock#using} manages the lease automatically.
+ * ends. {@link DistributedLock#withLock} manages the lease automatically.
  */
 public final class Lease implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
@@ -87,11 +87,15 @@ public final class Lease implements AutoCloseable {
     }
 
     /** Runs the work until the lease is over. {@link #release} then waits until the work has stopped. */
-    <T> Flux<T> run(Function<Fence, ? extends Publisher<? extends T>> work, @Nullable HeldLocks outer, WorkScope.AtShutdown atShutdown) {
+    <T> Flux<T> run(
+            Function<Fence, ? extends Publisher<? extends T>> work,
+            @Nullable HeldLocks outer,
+            WorkScope.AtShutdown atShutdown) {
         return scope.run(
                 () -> Flux.<T>from(OverrunDetector.nonNull(work.apply(grant.fence)))
                         .contextWrite(context -> HeldLocks.add(context, grant, outer)),
-                over().then(Mono.error(() -> new LeaseLostException(grant.description, null))), atShutdown);
+                over().then(Mono.error(() -> new LeaseLostException(grant.description, null))),
+                atShutdown);
     }
 
     /** Releases the lock, and waits up to the session timeout for the release. Does not wait on an event loop. */

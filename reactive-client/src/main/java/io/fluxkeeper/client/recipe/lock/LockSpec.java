@@ -107,8 +107,8 @@ public final class LockSpec {
     }
 
     /**
-     * Sets the acquisition timeout, after which the call fails with {@link java.util.concurrent.TimeoutException}. Zero
-     * makes it a try-lock. By default there is no timeout.
+     * Sets the acquisition timeout, after which the call fails with {@link LockBusyException}, or with a plain
+     * {@link java.util.concurrent.TimeoutException} if the service has not responded. Zero makes it a try-lock. By default there is no timeout.
      *
      * @throws IllegalArgumentException if the duration is negative
      */
