@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.leader;
 
 import io.fluxkeeper.client.recipe.lock.Fence;
+import java.util.Objects;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -14,6 +15,21 @@ public final class Term {
         this.fence = fence;
         this.resigned = resigned;
         this.over = over;
+    }
+
+    /**
+     * Creates a term for a test, which needs neither an election nor a client. Its fence has the given number, and fails every write.
+     * {@link #resign} does nothing.
+     *
+     * @throws IllegalArgumentException if the number is negative
+     */
+    public static Term of(long fenceNumber) {
+        return of(Fence.ofTest(fenceNumber));
+    }
+
+    /** Like {@link #of(long)}, for work that writes through its fence. The fence of any lock will do. */
+    public static Term of(Fence fence) {
+        return new Term(Objects.requireNonNull(fence, "fence"), Sinks.empty(), Mono.empty());
     }
 
     /** The fence for the leader's writes. The service rejects fenced writes from a deposed leader. */

@@ -23,7 +23,9 @@ import reactor.core.publisher.Mono;
  * number lower than the highest it has seen.
  */
 public final class Fence {
-    private final FluxkeeperClient session;
+    /** Null in a test that has no client. */
+    private final @Nullable FluxkeeperClient session;
+
     private final String description;
     private final Zxid taken;
     private final List<Operation> checks;
@@ -32,7 +34,7 @@ public final class Fence {
     private final @Nullable Consumer<UnaryOperator<MultiBuilder>> commitWrites;
 
     private Fence(
-            FluxkeeperClient session,
+            @Nullable FluxkeeperClient session,
             String description,
             Zxid taken,
             List<Operation> checks,
@@ -69,6 +71,15 @@ public final class Fence {
             List<Operation> checks,
             Consumer<UnaryOperator<MultiBuilder>> commitWrites) {
         return new Fence(session, description, taken, checks, commitWrites);
+    }
+
+    /**
+     * Creates a fence that has only a number. Not part of the API.
+     *
+     * @hidden
+     */
+    public static Fence ofTest(long number) {
+        return new Fence(null, "a test's fence", new Zxid(number), List.of(), null);
     }
 
     /**
@@ -119,10 +130,15 @@ public final class Fence {
     }
 
     private <T> Mono<T> fenced(UnaryOperator<MultiBuilder> operations, Function<MultiBuilder, Mono<T>> submit) {
+        FluxkeeperClient client = session;
+        if (client == null) {
+            return Mono.error(new IllegalStateException(
+                    "this fence has only a number; to test fenced writes, pass the fence of a lock to Term.of"));
+        }
         return Mono.defer(() -> {
-                    MultiBuilder checked = session.multi().addAll(checks);
+                    MultiBuilder checked = client.multi().addAll(checks);
                     MultiBuilder returned = operations.apply(checked);
-                    return submit.apply(returned == checked ? checked : returned.fencedBy(session, checks));
+                    return submit.apply(returned == checked ? checked : returned.fencedBy(client, checks));
                 })
                 .onErrorMap(this::isFenceFailure, lost -> new LeaseLostException(description, lost));
     }
