@@ -6,6 +6,7 @@ import io.fluxkeeper.spring.FluxkeeperProperties;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -20,8 +21,8 @@ import org.springframework.core.env.Environment;
 public final class FluxkeeperLeaderAutoConfiguration {
     @Bean
     static LeaderOnlyPostProcessor fluxkeeperLeaderOnlyPostProcessor(
-            ObjectProvider<Leadership> leadership, Environment environment) {
-        return new LeaderOnlyPostProcessor(leadership, environment);
+            ObjectProvider<Leadership> leadership, Environment environment, ConfigurableListableBeanFactory beans) {
+        return new LeaderOnlyPostProcessor(leadership, environment, beans);
     }
 
     @Bean

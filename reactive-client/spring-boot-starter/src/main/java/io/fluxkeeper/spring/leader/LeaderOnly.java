@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  *
  * <p>Before another instance can become leader, a running {@code void} method is interrupted, and a {@code Mono} or
  * {@code Flux} is cancelled and fails with {@link java.util.concurrent.CancellationException}. As with
- * {@code @Transactional}, calls from within the same bean are not intercepted; the starter warns of them at startup.
+ * {@code @Transactional}, calls from within the same bean are not intercepted; the starter warns of them at startup, and of the other places where the annotation has no effect.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,7 +1,6 @@
 package io.fluxkeeper.spring.leader;
 
 import io.fluxkeeper.spring.SetupException;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -13,8 +12,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -22,9 +19,9 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
@@ -34,14 +31,19 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Finds {@link LeaderOnly} methods, joins their elections, and proxies their beans. */
-final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderOnlyPostProcessor.class);
+final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+        implements SmartInitializingSingleton {
     private static final Set<Class<?>> RETURN_TYPES = Set.of(void.class, Mono.class, Flux.class, Publisher.class);
 
     /** Empty if Fluxkeeper is disabled. Resolved lazily, because post-processors are created before all other beans. */
     private final Supplier<Optional<Leadership>> leadership;
 
     private final Environment environment;
+    private final ConfigurableListableBeanFactory beans;
+    private final GuardWarnings warnings;
+
+    /** The names of the beans that this post-processor has proxied. */
+    private final Set<String> proxied = ConcurrentHashMap.newKeySet();
 
     /**
      * Caches each election name with its placeholders resolved. Elections are joined when a bean is created. If a
@@ -50,7 +52,10 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
      */
     private final Map<String, String> electionNames = new ConcurrentHashMap<>();
 
-    LeaderOnlyPostProcessor(ObjectProvider<Leadership> provider, Environment environment) {
+    LeaderOnlyPostProcessor(
+            ObjectProvider<Leadership> provider, Environment environment, ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+        this.warnings = new GuardWarnings(beans);
         this.leadership = SingletonSupplier.of(() -> Optional.ofNullable(provider.getIfAvailable()));
         this.environment = environment;
         advisor = new DefaultPointcutAdvisor(
@@ -64,15 +69,22 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+        Class<?> userClass = ClassUtils.getUserClass(type);
+        GuardWarnings.checkClass(userClass);
         if (isEligible(type)) {
-            Class<?> userClass = ClassUtils.getUserClass(type);
             List<Method> guarded = new ArrayList<>();
             ReflectionUtils.doWithMethods(
                     userClass,
                     guarded::add,
                     method -> !method.isBridge() && AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
             guarded.forEach(this::register);
-            warnOfSelfCalls(userClass, guarded);
+            if (proxied.add(name)) {
+                if (leadership.get().isPresent()) {
+                    warnings.checkMethods(name, userClass, guarded);
+                } else {
+                    GuardWarnings.disabled(userClass);
+                }
+            }
         }
         Object proxy = super.postProcessAfterInitialization(bean, name);
         Advisor guard = Objects.requireNonNull(advisor);
@@ -96,18 +108,15 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         }
     }
 
-    /** This is no error, because the caller may check leadership itself. */
-    private static void warnOfSelfCalls(Class<?> type, List<Method> guarded) {
-        try {
-            for (String caller : SelfCalls.find(type, guarded)) {
-                LOG.warn(
-                        "{}.{} calls a @LeaderOnly method of its own bean. Such a call is not guarded, so the method"
-                                + " runs on every instance. Annotate the caller too, or move the method to another bean",
-                        type.getName(),
-                        caller);
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String name : beans.getSingletonNames()) {
+            Object bean = beans.getSingleton(name);
+            boolean guarded = proxied.contains(name)
+                    || bean instanceof Advised advised && advised.indexOf(Objects.requireNonNull(advisor)) >= 0;
+            if (bean != null && !guarded && isEligible(AopProxyUtils.ultimateTargetClass(bean))) {
+                GuardWarnings.unproxied(name, ClassUtils.getUserClass(bean));
             }
-        } catch (IOException | IllegalArgumentException unreadable) {
-            LOG.warn("Cannot check {} for unguarded calls: {}", type.getName(), unreadable.toString());
         }
     }
 
@@ -124,23 +133,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
                     what + ", because the method is skipped on non-leaders and would have no value to return",
                     "Change the method's return type to void, Mono, Flux or Publisher.");
         }
-        if (isLifecycleMethod(method)) {
-            LOG.warn(
-                    "{}, because Spring calls lifecycle methods without the proxy. The method runs on every instance."
-                            + " Listen for LeadershipChangedEvent instead",
-                    what);
-        }
         leadership.get().ifPresent(all -> all.join(electionOf(method)));
-    }
-
-    private static boolean isLifecycleMethod(Method method) {
-        Class<?> type = method.getDeclaringClass();
-        return AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PostConstruct")
-                || AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy")
-                || InitializingBean.class.isAssignableFrom(type)
-                        && method.getName().equals("afterPropertiesSet")
-                || DisposableBean.class.isAssignableFrom(type)
-                        && method.getName().equals("destroy");
     }
 
     private String electionOf(Method method) {

@@ -25,30 +25,21 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Finds the methods of a bean that reach one of its {@link LeaderOnly} methods without passing the proxy. It reads the
- * class file, in which a method is identified by its name and descriptor.
+ * class files, in which a method is identified by its name and descriptor.
  */
-final class SelfCalls extends ClassVisitor {
-    private final String owner;
-    private final String ownerDescriptor;
-
-    /** The methods of the bean that each method calls. A lambda counts as a call of its body. */
+final class SelfCalls {
+    /** The methods of the bean that each method calls. A lambda counts as a call of its body, and so does a new inner object. */
     private final Map<String, Set<String>> calls = new HashMap<>();
 
     private final Set<String> privateMethods = new HashSet<>();
 
-    private SelfCalls(Class<?> type) {
-        super(SpringAsmInfo.ASM_VERSION);
-        owner = Type.getInternalName(type);
-        ownerDescriptor = Type.getDescriptor(type);
-    }
+    private SelfCalls() {}
 
-    /** Returns the names of the unguarded methods that call a guarded one; none if the class has no class file. */
+    /** Returns the names of the unguarded methods that call a guarded one. Skips the classes that have no class file. */
     static SortedSet<String> find(Class<?> type, Collection<Method> guarded) throws IOException {
-        SelfCalls bean = new SelfCalls(type);
-        try (InputStream file = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
-            if (file != null) {
-                new ClassReader(file).accept(bean, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-            }
+        SelfCalls bean = new SelfCalls();
+        for (Class<?> at = type; at != null && at.getClassLoader() != null; at = at.getSuperclass()) {
+            bean.read(at);
         }
         Set<String> targets = guarded.stream()
                 .map(method -> method.getName() + Type.getMethodDescriptor(method))
@@ -75,28 +66,80 @@ final class SelfCalls extends ClassVisitor {
         return !open.isEmpty();
     }
 
-    @Override
-    public @Nullable MethodVisitor visitMethod(
-            int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
-        if ((access & Opcodes.ACC_BRIDGE) != 0) {
-            return null;
+    private void read(Class<?> type) throws IOException {
+        ClassFile file = new ClassFile(type, null);
+        file.read(Type.getInternalName(type));
+        for (String inner : file.innerClasses) {
+            privateMethods.add(nodeOf(inner));
+            new ClassFile(type, inner).read(inner);
         }
-        if ((access & Opcodes.ACC_PRIVATE) != 0) {
-            privateMethods.add(name + descriptor);
+    }
+
+    /** All methods of an inner class count as one private method, which its constructor calls. */
+    private static String nodeOf(String innerClass) {
+        return innerClass + "()";
+    }
+
+    /** Reads one of the bean's classes, or an inner class of it. */
+    private final class ClassFile extends ClassVisitor {
+        private final Class<?> type;
+        private final @Nullable String inner;
+        private final Set<String> innerClasses = new HashSet<>();
+
+        ClassFile(Class<?> type, @Nullable String inner) {
+            super(SpringAsmInfo.ASM_VERSION);
+            this.type = type;
+            this.inner = inner;
         }
-        return new Body(name + descriptor);
+
+        void read(String internalName) throws IOException {
+            try (InputStream file = type.getResourceAsStream("/" + internalName + ClassUtils.CLASS_FILE_SUFFIX)) {
+                if (file != null) {
+                    new ClassReader(file).accept(this, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+                }
+            }
+        }
+
+        @Override
+        public void visitInnerClass(String name, @Nullable String outerName, @Nullable String innerName, int access) {
+            if ((access & Opcodes.ACC_STATIC) == 0 && name.startsWith(Type.getInternalName(type) + "$")) {
+                innerClasses.add(name);
+            }
+        }
+
+        @Override
+        public @Nullable MethodVisitor visitMethod(
+                int access,
+                String name,
+                String descriptor,
+                @Nullable String signature,
+                String @Nullable [] exceptions) {
+            if ((access & Opcodes.ACC_BRIDGE) != 0) {
+                return null;
+            }
+            if (inner == null && (access & Opcodes.ACC_PRIVATE) != 0) {
+                privateMethods.add(name + descriptor);
+            }
+            return new Body(this, inner == null ? name + descriptor : nodeOf(inner), descriptor);
+        }
     }
 
     /** Records a method's calls, unless it has another reference to the bean than {@code this}, which is the proxy. */
     private final class Body extends MethodVisitor {
+        private final String owner;
+        private final String ownerDescriptor;
+        private final Set<String> innerClasses;
         private final String method;
         private final Set<String> called = new HashSet<>();
         private boolean hasProxy;
 
-        Body(String method) {
+        Body(ClassFile file, String method, String descriptor) {
             super(SpringAsmInfo.ASM_VERSION);
+            this.owner = Type.getInternalName(file.type);
+            this.ownerDescriptor = Type.getDescriptor(file.type);
+            this.innerClasses = file.innerClasses;
             this.method = method;
-            hasProxy = method.contains(ownerDescriptor);
+            hasProxy = descriptor.contains(ownerDescriptor);
         }
 
         @Override
@@ -104,6 +147,8 @@ final class SelfCalls extends ClassVisitor {
             hasProxy |= descriptor.endsWith(ownerDescriptor);
             if (type.equals(owner)) {
                 called.add(name + descriptor);
+            } else if (name.equals("<init>") && innerClasses.contains(type)) {
+                called.add(nodeOf(type));
             }
         }
 
@@ -118,7 +163,7 @@ final class SelfCalls extends ClassVisitor {
 
         @Override
         public void visitFieldInsn(int opcode, String type, String name, String descriptor) {
-            hasProxy |= descriptor.equals(ownerDescriptor);
+            hasProxy |= descriptor.equals(ownerDescriptor) && !name.startsWith("this$");
         }
 
         @Override
@@ -129,7 +174,7 @@ final class SelfCalls extends ClassVisitor {
         @Override
         public void visitEnd() {
             if (!hasProxy) {
-                calls.put(method, called);
+                calls.computeIfAbsent(method, first -> new HashSet<>()).addAll(called);
             }
         }
     }
