@@ -3,7 +3,6 @@ package io.fluxkeeper.client;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Flux;
 
 /**
@@ -30,9 +29,7 @@ final class ShutdownHookCloser {
 
     private static void closeAll() {
         Flux.fromIterable(OPEN)
-                .flatMap(
-                        client -> client.recipeHost().shutdown().closeAtExit(STAGE_MAX),
-                        Integer.MAX_VALUE)
+                .flatMap(client -> client.recipeHost().shutdown().closeAtExit(STAGE_MAX), Integer.MAX_VALUE)
                 .blockLast();
     }
 }

@@ -11,15 +11,15 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.function.Function;
-import reactor.core.publisher.Hooks;
-import reactor.core.scheduler.Schedulers;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Function;
+import reactor.core.publisher.Hooks;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** The import rules of the client. */

@@ -7,15 +7,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
-import org.springframework.core.task.TaskExecutor;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
  * Places the stages of the clients' {@link Shutdown} in Spring's. Claiming stops when the context begins to close, and all work has
@@ -48,13 +49,15 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
         shutdowns = namesOf(FluxkeeperClient.class)
                 .filter(beans::containsBeanDefinition)
                 .filter(beans::containsSingleton)
-                .map(name -> beans.getBean(name, FluxkeeperClient.class).recipeHost().shutdown())
+                .map(name ->
+                        beans.getBean(name, FluxkeeperClient.class).recipeHost().shutdown())
                 .toList();
         shutdowns.forEach(Shutdown::begin);
 
         // Spring does not know that the jobs of its executors hold locks of the client's session.
         Stream.concat(namesOf(FluxkeeperClient.class), namesOf(Leadership.class))
-                .forEach(used -> namesOf(Executor.class).forEach(executor -> beans.registerDependentBean(used, executor)));
+                .forEach(used ->
+                        namesOf(Executor.class).forEach(executor -> beans.registerDependentBean(used, executor)));
         if (beans instanceof DefaultSingletonBeanRegistry registry) {
             // Spring destroys the bean first that was registered last.
             registry.registerDisposableBean(ShutdownOrder.class.getName() + ".work", () -> stopWork(registry));
@@ -65,13 +68,18 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
         return Stream.of(beans.getBeanNamesForType(type, false, false));
     }
 
-    /** An executor that Spring has left running awaits its jobs when it is destroyed, and those jobs must keep their locks until then. */
     private void stopWork(DefaultSingletonBeanRegistry registry) {
         shutdowns.forEach(Shutdown::awaitJobs);
-        namesOf(TaskExecutor.class)
-                .filter(name -> !(registry.getSingleton(name) instanceof Lifecycle executor) || executor.isRunning())
+        namesOf(Executor.class)
+                .filter(name -> awaitsJobsWhenDestroyed(registry.getSingleton(name)))
                 .forEach(registry::destroySingleton);
         shutdowns.forEach(shutdown -> shutdown.stopWork(stopMax));
+    }
+
+    /** The jobs of such an executor keep their locks until then. Spring has already awaited those of a pool that it has stopped. */
+    private static boolean awaitsJobsWhenDestroyed(@Nullable Object executor) {
+        return executor instanceof SimpleAsyncTaskExecutor
+                || executor instanceof ExecutorConfigurationSupport pool && pool.isRunning();
     }
 
     /** The same event makes Spring's executors reject work, and such failures must not count against a job. */

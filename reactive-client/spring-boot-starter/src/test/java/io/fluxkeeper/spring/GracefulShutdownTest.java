@@ -185,6 +185,21 @@ class GracefulShutdownTest {
     }
 
     @Test
+    void readingTheTermDoesNotDelayTheHandover() {
+        startWithOpenStream();
+        awaitLeading(web);
+        Leadership leadership = web.getBean(Leadership.class);
+        assertThat(jobs.subscribe(Mono.fromSupplier(
+                                () -> leadership.term("reactive").orElseThrow().toString()))
+                        .block())
+                .isNotNull();
+
+        beginShutdown();
+
+        awaitCandidates("reactive", 0);
+    }
+
+    @Test
     void aWaitingCandidateLeavesItsElections() {
         awaitLeading(stage.start(Jobs.class));
         startWithOpenStream();

@@ -100,6 +100,21 @@ class WorkAtShutdownTest {
                 });
     }
 
+    @Test
+    void theWorkOfAnAwaitedJobIsNotCancelled() {
+        ConfigurableApplicationContext application =
+                stage.start(Application.class, AWAIT + "=true", AWAIT + "-period=1m");
+        FluxkeeperClient client = application.getBean(FluxkeeperClient.class);
+
+        assertKeptDuringShutdown(
+                application,
+                application.getBean(Application.class).executor(),
+                LOCK,
+                work -> DistributedLock.of(LOCK)
+                        .using(client, fence -> Work.blocking(() -> work.run()))
+                        .blockLast());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anyThreadKeepsItsRegistryLock(boolean managed) {

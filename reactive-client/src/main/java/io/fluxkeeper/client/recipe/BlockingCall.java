@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.recipe;
 
-import io.fluxkeeper.client.support.BlockingContext;
 import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.client.support.BlockingContext;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.WorkThreads;
 import java.util.concurrent.Callable;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.session;
 
-import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.ClientOptions;
 import io.fluxkeeper.client.Freshness;
@@ -19,6 +18,7 @@ import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.RecipeChannel;
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.watch.WatchRegistry;
 import io.fluxkeeper.client.watch.WatchSubscription;
 import io.fluxkeeper.core.SessionId;

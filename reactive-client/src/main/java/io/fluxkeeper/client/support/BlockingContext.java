@@ -2,9 +2,6 @@ package io.fluxkeeper.client.support;
 
 import java.util.ArrayList;
 import java.util.List;
-import reactor.core.CoreSubscriber;
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.Operators;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -12,8 +9,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.Operators;
 import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
@@ -104,10 +104,10 @@ public final class BlockingContext {
     }
 
     private static Caller classify() {
-        List<StackWalker.StackFrame> frames = STACK.walk(all -> all.dropWhile(
- frame -> frame.getDeclaringClass() == BlockingContext.class)
-                .takeWhile(frame -> frame.getDeclaringClass() != BlockingContext.class)
-                .toList());
+        List<StackWalker.StackFrame> frames =
+                STACK.walk(all -> all.dropWhile(frame -> frame.getDeclaringClass() == BlockingContext.class)
+                        .takeWhile(frame -> frame.getDeclaringClass() != BlockingContext.class)
+                        .toList());
         int application = 0;
         while (application < frames.size() && isOperator(frames.get(application).getDeclaringClass())) {
             application++;

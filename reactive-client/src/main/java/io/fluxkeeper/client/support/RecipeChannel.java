@@ -5,9 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.RecipeItem;
 import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**

@@ -131,7 +131,8 @@ public final class Shutdown {
         return Mono.defer(() -> {
             closing.set(true);
             Duration timeout = sessionTimeout.get();
-            Mono<Boolean> unconfirmed = finish(stageMax.compareTo(timeout) < 0 ? stageMax : timeout, Shutdown::exitTimer)
+            Mono<Boolean> unconfirmed = finish(
+                            stageMax.compareTo(timeout) < 0 ? stageMax : timeout, Shutdown::exitTimer)
                     .then(exitTimer(stageMax))
                     .thenReturn(false);
             return Mono.firstWithSignal(closed.thenReturn(true), unconfirmed);

@@ -1,7 +1,5 @@
 package io.fluxkeeper.spring.leader;
 
-import reactor.core.publisher.Mono;
-import java.util.Objects;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -9,6 +7,7 @@ import io.fluxkeeper.spring.SetupException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -25,6 +24,7 @@ import org.springframework.util.Assert;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -175,9 +175,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
             monoDeadline = now + shutdownTimeout.toNanos();
             closing = true;
             long blockingDeadline = now + phaseTimeout.plus(gracePeriod).toNanos();
-            candidacies
-                    .values()
-                    .forEach(election -> election.leaveWhenIdle(blockingDeadline, monoDeadline));
+            candidacies.values().forEach(election -> election.leaveWhenIdle(blockingDeadline, monoDeadline));
         }
     }
 
@@ -193,11 +191,12 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         long deadline = now + gracePeriod.toNanos();
         candidacies
                 .values()
-                .forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline, closing ? monoDeadline : now)));
+                .forEach(election -> election.currentTask()
+                        .ifPresent(task -> task.awaitIdle(deadline, closing ? monoDeadline : now)));
 
         if (executorsWillWait) {
             candidacies.values().forEach(election -> keptForExecutors.add(election.holdIfUsedDirectly()));
-            client.recipeHost().shutdown().onStop(Mono.fromRunnable(keptForExecutors::dispose));
+            keptForExecutors.add(client.recipeHost().shutdown().onStop(Mono.fromRunnable(keptForExecutors::dispose)));
         }
         Flux.fromIterable(candidacies.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))

@@ -9,6 +9,7 @@ import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
 import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.BitSet;
@@ -88,6 +89,13 @@ final class PartitionWorkerRunner {
     void start() {
         Disposable closeStep = client.beforeClose(Mono.create(done -> executor.execute(() -> beforeClose(done))));
         left.asMono().subscribe(null, null, closeStep::dispose);
+        // No partition may arrive while the application closes what the work needs.
+        Shutdown shutdown = client.recipeHost().shutdown();
+        following.add(shutdown.onStop(Mono.fromRunnable(() -> {
+            if (!shutdown.isClosing()) {
+                executor.execute(this::drain);
+            }
+        })));
         following.add(client.sessionEvents()
                 .doOnNext(event -> executor.execute(() -> onSessionEvent(event)))
                 .then(client.sessionStates().last())

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.recipe.support;
 
-import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.client.support.FatalErrors;
+import io.fluxkeeper.client.support.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -109,7 +109,10 @@ public final class WorkScope {
                 ? Mono.empty()
                 : Mono.firstWithSignal(stopped(), Mono.defer(lease::awaitExpiry))
                         .then(Mono.empty()));
-        return new Until<>(untilShutdown(OverrunDetector.<T>monitor(description, work), atShutdown), stop, Until.Then.COMPLETE)
+        return new Until<>(
+                        untilShutdown(OverrunDetector.<T>monitor(description, work), atShutdown),
+                        stop,
+                        Until.Then.COMPLETE)
                 .onErrorResume(failure -> settled.then(Mono.error(failure)))
                 .concatWith(settled);
     }

@@ -44,8 +44,10 @@ class GraceAtExitIT {
                     .block();
             LOCK.acquire(client).block();
             CompletableFuture<Void> begun = new CompletableFuture<>();
-            QUEUE.process(client, Worker.named("a").grace(PATIENCE), taken -> Mono.delay(JOB)
-                            .doFirst(() -> begun.complete(null)))
+            QUEUE.process(
+                            client,
+                            Worker.named("a").grace(PATIENCE),
+                            taken -> Mono.delay(JOB).doFirst(() -> begun.complete(null)))
                     .onErrorComplete()
                     .subscribe();
             begun.join();

@@ -158,8 +158,11 @@ class JobShutdownTest {
             ensemble.await(fill(client, 6));
             List<Throwable> failures = new ArrayList<>();
             QUEUE.attempts(1)
-                    .process(client, WORKER.concurrency(3).grace(ofSeconds(3)), taken -> job(taken.value(), ofSeconds(taken.value() == 2 ? 10 : 2))
-                            .map(number -> 1 / number))
+                    .process(
+                            client,
+                            WORKER.concurrency(3).grace(ofSeconds(3)),
+                            taken -> job(taken.value(), ofSeconds(taken.value() == 2 ? 10 : 2))
+                                    .map(number -> 1 / number))
                     .doOnError(failures::add)
                     .retry(1)
                     .onErrorComplete()
@@ -180,7 +183,9 @@ class JobShutdownTest {
     void closingIsSignalledBeforeTheGracePeriod() {
         simulate((ensemble, client) -> {
             ensemble.await(fill(client, 1));
-            QUEUE.consume(client, 1, n -> job(n, ofMinutes(1))).onErrorComplete().subscribe();
+            QUEUE.consume(client, 1, n -> job(n, ofMinutes(1)))
+                    .onErrorComplete()
+                    .subscribe();
             var signal = client.closing().toFuture();
             ensemble.runUntil(() -> started.size() == 1);
             assertThat(signal).isNotDone();
