@@ -189,8 +189,11 @@ class GracefulShutdownTest {
         startWithOpenStream();
         awaitLeading(web);
         Leadership leadership = web.getBean(Leadership.class);
-        assertThat(jobs.subscribe(Mono.fromSupplier(
-                                () -> leadership.term("reactive").orElseThrow().toString()))
+        assertThat(jobs.subscribe(Mono.fromSupplier(() -> leadership
+                                .term("reactive")
+                                .orElseThrow()
+                                .fence()
+                                .toString()))
                         .block())
                 .isNotNull();
 

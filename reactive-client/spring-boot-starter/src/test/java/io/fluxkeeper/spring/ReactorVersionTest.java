@@ -31,7 +31,7 @@ class ReactorVersionTest {
     void aFatalErrorFailsTheWork() {
         CompletableFuture<Long> future = new CompletableFuture<>();
         Mono<Long> later = Mono.delay(Duration.ofMillis(1));
-        Flux<Integer> otherLibrary = Flux.create(sink -> CompletableFuture.runAsync(() -> sink.next(1)));
+        Flux<Integer> otherLibrary = Flux.create(sink -> new Thread(() -> sink.next(1)).start());
 
         for (Publisher<?> work : List.<Publisher<?>>of(
                 later.flatMap(ReactorVersionTest::crash),
