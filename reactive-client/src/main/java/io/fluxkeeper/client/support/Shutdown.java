@@ -166,7 +166,7 @@ public final class Shutdown {
         return timer.apply(stopMax)
                 .doOnNext(late -> LOG.warn(
                         "running recipes did not stop within {} ms; closing the client anyway. If their cleanup needs more"
-                                + " time, see the limits under \"Closing\" in client.md",
+                                + " time, see reactive-client/docs/client.md#closing",
                         stopMax.toMillis()))
                 .then();
     }
