@@ -1,6 +1,7 @@
 package example;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.queue.Delivery;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.util.function.Function;
@@ -22,5 +23,18 @@ public final class QueueExamples {
             order.onCommit(multi -> multi.create("/invoices/no-", order.value(), CreateMode.PERSISTENT_SEQUENTIAL));
             return Mono.just(order.value());
         });
+    }
+
+    /** Discards the dead letters that are no orders, and retries the others. */
+    public static Flux<Boolean> tidy(FluxkeeperClient client, SharedQueue<String> orders) {
+        return orders.deadLetters(client).concatMap(letter -> letter.isReadable() ? letter.retry() : letter.discard());
+    }
+
+    /** Creates one invoice, however often the charge is tried. */
+    public static Mono<String> charge(Delivery<String> order, Function<String, Mono<String>> charge) {
+        return Mono.defer(() -> charge.apply(order.value()))
+                .retry(3)
+                .doOnNext(receipt -> order.onCommit(
+                        multi -> multi.create("/invoices/no-", receipt, CreateMode.PERSISTENT_SEQUENTIAL)));
     }
 }

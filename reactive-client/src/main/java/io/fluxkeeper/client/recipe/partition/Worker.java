@@ -51,7 +51,7 @@ public final class Worker {
     /**
      * Limits how many partitions {@link Partitions#work} processes at a time; the others wait. Useful only for work
      * that completes. Unlimited by default. Also limits the tasks or queue elements that the worker runs at a time. Their
-     * default is 8 times its weight, and grows up to 200 for tasks that take longer than two seconds.
+     * default is 8 times its weight.
      */
     public Worker concurrency(int partitions) {
         if (partitions < 1) {

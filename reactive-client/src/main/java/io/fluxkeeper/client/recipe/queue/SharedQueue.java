@@ -3,10 +3,13 @@ package io.fluxkeeper.client.recipe.queue;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
+import io.fluxkeeper.client.recipe.DoNotRetryException;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.work.Claim;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
+import io.fluxkeeper.client.recipe.work.DeadLetters;
+import io.fluxkeeper.client.recipe.work.FailureStreak;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
@@ -76,9 +79,11 @@ public final class SharedQueue<T> {
 
     /**
      * Sets how many times a consumer tries an element that is unparsable or whose work fails, before moving it to
-     * {@link #failed}; 5 by default. The delay between attempts grows from a second to a minute, and other elements are
-     * consumed in the meantime. An element is also set aside when this many consumers in a row, but at least 3 and at most 20,
-     * have died while working on it.
+     * {@link #deadLetters}; 5 by default. The delay between attempts grows from a second to a minute, and other elements are
+     * consumed in the meantime. A full queue or quota costs no attempt, and a {@link DoNotRetryException} costs all.
+     *
+     * <p>When this many consumers in a row, but at least 3 and at most 17, have died while working on an element, it gets three more
+     * starts apart from other jobs that have been through repeated crashes, and is then set aside.
      */
     public SharedQueue<T> attempts(int most) {
         if (most < 1) {
@@ -127,7 +132,7 @@ public final class SharedQueue<T> {
 
     /**
      * Adds a put to a transaction, and returns the builder. In {@link Delivery#onCommit}, this queues a job's successor exactly
-     * once. A full queue fails the transaction with {@code QUOTA_EXCEEDED}. Requires semantics version 7.
+     * once. A full queue makes that commit wait, and fails any other transaction with {@code QUOTA_EXCEEDED}. Requires semantics version 7.
      *
      * <pre>{@code order.onCommit(multi -> invoices.put(multi, invoice))}</pre>
      */
@@ -154,16 +159,27 @@ public final class SharedQueue<T> {
         return new TypedCodec<>(client.codec(), elements);
     }
 
-    /** Lists the elements that have used up their attempts (dead letters), in queue order. */
-    public Flux<FailedElement> failed(FluxkeeperClient client) {
-        return WorkQueue.failed(client, layout);
+    /** Lists the elements that have been set aside, in queue order. Each can be retried or discarded. */
+    public Flux<DeadLetter<T>> deadLetters(FluxkeeperClient client) {
+        DeadLetters letters = lettersOf(client);
+        return letters.list().map(element -> new DeadLetter<>(letters, element, codec(client)));
     }
 
-    /** Requeues the elements that have failed so far with a fresh attempt count, and emits how many were requeued. */
+    /** Like {@link #deadLetters}, but with the raw data only. */
+    public Flux<FailedElement> failed(FluxkeeperClient client) {
+        return lettersOf(client).list();
+    }
+
+    /**
+     * Requeues the elements that have failed so far with a fresh attempt count, and emits how many were requeued. Under a full quota,
+     * it first deletes their reasons.
+     */
     public Mono<Long> retryFailed(FluxkeeperClient client) {
-        return failed(client)
-                .concatMap(element -> WorkQueue.requeue(client.forRecipe(layout.path()), layout, element, null))
-                .count();
+        return lettersOf(client).requeueElements().count();
+    }
+
+    private DeadLetters lettersOf(FluxkeeperClient client) {
+        return new DeadLetters(client.forRecipe(layout.path()), layout);
     }
 
     /** Counts the elements, including those that are delayed or being consumed. */
@@ -230,8 +246,9 @@ public final class SharedQueue<T> {
             return Flux.error(new IllegalArgumentException(
                     "a queue consumer needs a session, but this client was built withoutSession()"));
         }
+        FailureStreak streak = new FailureStreak();
         return Flux.defer(() -> {
-            QueueConsumer consumer = new QueueConsumer(client.forRecipe(layout.path()), spec, rules);
+            QueueConsumer consumer = new QueueConsumer(client.forRecipe(layout.path()), spec, rules, streak);
             consumer.drainWhen(drain);
             Flux<R> results = consumer.run(claim -> {
                 AtomicBoolean parsed = new AtomicBoolean();
@@ -255,7 +272,7 @@ public final class SharedQueue<T> {
     @SuppressWarnings("NullAway") // the value is null only if the producer has put null
     private Delivery<T> delivery(FluxkeeperClient client, Claim claim, byte @Nullable [] data) {
         try {
-            return new Delivery<>(codec(client).read(data), claim.failures(), claim.fence());
+            return new Delivery<>(codec(client).read(data), claim.failures(), claim.fence(), null);
         } catch (IllegalArgumentException unreadable) {
             throw new IllegalArgumentException("the element " + unreadable.getMessage(), unreadable);
         }

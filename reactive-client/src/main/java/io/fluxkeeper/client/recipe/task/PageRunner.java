@@ -14,7 +14,9 @@ import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.work.BackPressure;
 import io.fluxkeeper.client.recipe.work.CommitWrites;
+import io.fluxkeeper.client.recipe.work.FailureStreak;
 import io.fluxkeeper.client.recipe.work.JobFailures;
 import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.support.FatalErrors;
@@ -46,19 +48,32 @@ final class PageRunner {
     private final TaskWorker<?, ?> worker;
     private final Holding page;
     private final JobFailures failures;
+    private final FailureStreak streak;
+    private final BackPressure backPressure;
     private final String path;
     private final int first;
 
     /** When each task that has failed here may be tried again. */
     private final Map<Integer, Long> dueMillis = new ConcurrentHashMap<>();
 
+    /** How often the work on each task has found a queue or a quota full. */
+    private final Map<Integer, Integer> restarts = new ConcurrentHashMap<>();
+
     private volatile boolean leaving;
 
-    PageRunner(Run run, RetryRules rules, TaskWorker<?, ?> worker, Holding page) {
+    PageRunner(
+            Run run,
+            RetryRules rules,
+            TaskWorker<?, ?> worker,
+            Holding page,
+            FailureStreak streak,
+            BackPressure backPressure) {
         this.run = run;
         this.rules = rules;
         this.worker = worker;
         this.page = page;
+        this.streak = streak;
+        this.backPressure = backPressure;
         this.failures = new JobFailures(run.client(), run.layout().run(), rules);
         this.path = run.layout().state(page.partition());
         this.first = run.plan().firstOf(page.partition());
@@ -122,8 +137,8 @@ final class PageRunner {
                                 state.withDone(task),
                                 version,
                                 multi -> writes.addTo(multi).addAll(List.of(result)))
-                        .retryWhen(QuotaWait.of("the result of " + describe(task))
-                                .modifyErrorFilter(exceeded -> exceeded.and(why -> concerns(why, result.target()))))
+                        .retryWhen(backPressure.ofCommit(describe(task), this::isTheTasksFault, Mono.never()))
+                        .doOnNext(done -> streak.succeeded())
                         .onErrorResume(this::isTheTasksFault, why -> fail(task, state, version, why)))
                 .onErrorResume(why -> Mono.just(fail(task, state, version, why)))
                 .flatMap(outcome -> outcome);
@@ -148,11 +163,20 @@ final class PageRunner {
     }
 
     private Mono<Outcome> countFailure(int task, PageState state, int version, Throwable why) {
+        boolean forbidden = JobFailures.forbidsRetry(why);
+        if (!forbidden && BackPressure.isCauseOf(why)) {
+            return write(state, version, multi -> multi)
+                    .delayUntil(notBegun -> Mono.firstWithSignal(
+                            page.leaving(),
+                            backPressure.beforeRestart(describe(task), why, restarts.merge(task, 1, Integer::sum))));
+        }
         int failed = state.failuresOf(task) + 1;
         String reason = failures.report(describe(task), failed, why);
-        dueMillis.put(task, nowMillis() + rules.delayMillis(failed));
+        if (!forbidden) {
+            dueMillis.put(task, nowMillis() + streak.failed(rules, failed));
+        }
         return write(
-                failed >= rules.attempts() ? state.withPermanentFailure(task, reason) : state.withFailure(task),
+                failures.isLast(failed, why) ? state.withPermanentFailure(task, reason) : state.withFailure(task),
                 version,
                 multi -> multi);
     }

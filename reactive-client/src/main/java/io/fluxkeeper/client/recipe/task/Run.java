@@ -14,6 +14,7 @@ import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.support.Plan;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
+import io.fluxkeeper.client.recipe.work.DeadLetters;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.Zxid;
@@ -144,7 +145,8 @@ record Run(FluxkeeperClient client, RunLayout layout, Plan plan, Zxid submitted,
     /** The reasons of the tasks that have used up their attempts. */
     Mono<TreeMap<Integer, String>> failures() {
         return isOnQueue()
-                ? WorkQueue.failed(client, queue())
+                ? new DeadLetters(client, queue())
+                        .list()
                         .collect(
                                 TreeMap::new,
                                 (all, failed) ->

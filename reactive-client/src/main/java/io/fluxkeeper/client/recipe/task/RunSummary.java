@@ -7,11 +7,14 @@ import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.PageState;
+import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
+import io.fluxkeeper.client.recipe.work.DeadLetters;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
 import io.fluxkeeper.client.support.SplitWrites;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Map;
 import java.util.SortedMap;
@@ -68,20 +71,36 @@ record RunSummary(Run run) {
     /** Makes the failed tasks unfinished again, and emits their number. */
     Mono<Long> reopen() {
         FluxkeeperClient client = run.client();
-        Flux<Integer> requeued = WorkQueue.failed(client, run.queue())
-                .flatMap(
-                        failed -> WorkQueue.requeue(
-                                client, run.queue(), failed, RunLayout.element(RunLayout.taskOf(failed.name()))),
-                        WRITES_AT_ONCE)
+        DeadLetters letters = new DeadLetters(client, run.queue());
+        Flux<Integer> requeued = letters.requeueTasks(failed -> RunLayout.element(RunLayout.taskOf(failed.name())))
                 .map(failed -> RunLayout.taskOf(failed.name()));
-        return locked(fence -> fence.run(multi -> multi.delete(run.layout().over(), Operation.ANY_VERSION))
-                .onErrorComplete(NoNodeException.class)
-                .then(run.stateZnodes().next())
-                .flatMapIterable(pages -> pages)
-                .flatMap(page -> forgetFailures(fence, page), WRITES_AT_ONCE)
-                .concatWith(requeued)
-                .distinct()
-                .count());
+        Mono<Long> reopened =
+                locked(fence -> fence.run(multi -> multi.delete(run.layout().over(), Operation.ANY_VERSION))
+                        .onErrorComplete(NoNodeException.class)
+                        .then(run.stateZnodes().next())
+                        .flatMapIterable(pages -> pages)
+                        .flatMap(page -> forgetFailures(fence, page), WRITES_AT_ONCE)
+                        .concatWith(requeued)
+                        .distinct()
+                        .count());
+        return checkRoomForLock()
+                .onErrorResume(
+                        QuotaWait::isExceeded, full -> letters.deleteReasons().then(checkRoomForLock()))
+                .onErrorComplete(failure -> !QuotaWait.isExceeded(failure))
+                .then(reopened);
+    }
+
+    /** A lock waits for room in a quota for ever, but the reasons of the failed tasks may be taking that room. */
+    private Mono<Void> checkRoomForLock() {
+        String directory = run.layout().inputs(run.plan().id()) + "/room";
+        return run.client()
+                .multi()
+                .create(directory, null, CreateMode.PERSISTENT)
+                .create(directory + "/node", null, CreateMode.PERSISTENT)
+                .delete(directory + "/node", Operation.ANY_VERSION)
+                .delete(directory, Operation.ANY_VERSION)
+                .run()
+                .then();
     }
 
     private Flux<Integer> forgetFailures(Fence fence, Children.Child page) {

@@ -15,7 +15,11 @@ import java.util.function.UnaryOperator;
 public record Task<I>(int number, I input, int failures, Fence fence) {
     /**
      * Adds writes to the transaction that records the result, so that they are applied exactly once. They are dropped if
-     * the work fails or is cancelled. If the service rejects one of them, the attempt counts as failed.
+     * the work fails or is cancelled. While a queue or a quota has no room for them, the commit waits. If the service rejects one
+     * of them for another reason, the attempt counts as failed.
+     *
+     * <p>Each call adds more writes. If the work uses {@code retry} or {@code repeat}, call this method after that operator, or the
+     * writes of every try are applied.
      *
      * @throws IllegalStateException if the work has already completed
      */

@@ -5,15 +5,19 @@ import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.RunLayout;
+import io.fluxkeeper.client.recipe.work.BackPressure;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
+import io.fluxkeeper.client.recipe.work.FailureStreak;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.client.recipe.work.RetryRules;
+import io.fluxkeeper.client.recipe.work.WorkQueue;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.protocol.Operation;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -25,6 +29,10 @@ final class TaskWorker<I, R> {
     private final TypedCodec<I> inputs;
     private final TypedCodec<R> results;
     private final Function<? super Task<I>, ? extends Publisher<? extends R>> work;
+
+    private final BusySlots slots;
+    private final FailureStreak streak = new FailureStreak();
+    private final BackPressure backPressure = new BackPressure();
 
     /** Positive while this worker takes tasks. */
     private final AtomicInteger consuming = new AtomicInteger();
@@ -42,6 +50,7 @@ final class TaskWorker<I, R> {
         this.inputs = inputs;
         this.results = results;
         this.work = work;
+        this.slots = new BusySlots(ConsumerSpec.concurrencyOf(worker));
     }
 
     /** Completes when the run is over, or this worker has drained. */
@@ -73,35 +82,52 @@ final class TaskWorker<I, R> {
     }
 
     private Mono<Void> consume(Run run, RetryRules rules) {
-        QueueConsumer consumer =
-                new QueueConsumer(run.client(), ConsumerSpec.ofRun(run.layout().run(), run.queue(), worker), rules);
+        QueueConsumer consumer = new QueueConsumer(
+                run.client(), ConsumerSpec.ofRun(run.layout().run(), run.queue(), worker), rules, streak);
         consumer.drainWhen(drain.asMono());
-        return whileConsuming(consumer.<Void>run(claim -> claim.name().equals(RunLayout.LOADER)
-                ? new RunLoader(run).load(claim, new InputPages<>(run, inputs))
-                : consumer.attempt(
-                        claim,
-                        input -> execute(run, RunLayout.taskOf(claim.name()), input, claim.failures(), claim.fence())
-                                .doOnNext(claim::record)
-                                .then(),
-                        logged -> {})));
+        return whileConsuming(
+                run,
+                WorkQueue.hasUnclaimed(run.client(), run.queue()),
+                consumer.<Void>run(claim -> claim.name().equals(RunLayout.LOADER)
+                        ? new RunLoader(run).load(claim, new InputPages<>(run, inputs))
+                        : consumer.attempt(
+                                claim,
+                                input -> execute(
+                                                run,
+                                                RunLayout.taskOf(claim.name()),
+                                                input,
+                                                claim.failures(),
+                                                claim.fence())
+                                        .doOnNext(claim::record)
+                                        .then(),
+                                logged -> {})));
     }
 
     private Mono<Void> workOnPages(Run run, RetryRules rules) {
+        int concurrency = ConsumerSpec.concurrencyOf(worker);
         Flux<Void> pages = Partitions.of(run.layout().pages(), run.plan().pages())
                 .work(
                         run.client(),
-                        worker.drainWhen(drain.asMono()),
-                        page -> new PageRunner(run, rules, this, page).run(new InputPages<>(run, inputs)));
+                        worker.concurrency(concurrency).drainWhen(drain.asMono()),
+                        page -> new PageRunner(run, rules, this, page, streak, backPressure)
+                                .run(new InputPages<>(run, inputs)));
         // A finished page stays idle, so the worker joins anew when retryFailed has reopened tasks.
         AtomicInteger failed = new AtomicInteger(Integer.MAX_VALUE);
-        return whileConsuming(run.progress()
-                .filter(now -> failed.getAndSet(now.failed()) > now.failed() || now.isOver())
-                .switchMap(now -> now.isOver() ? Mono.just(now) : pages.then(Mono.just(now)))
-                .take(1));
+        Mono<Boolean> tasksWait =
+                run.progress().next().map(now -> now.tasks() - now.done() - now.failed() > concurrency);
+        return whileConsuming(
+                run,
+                tasksWait,
+                run.progress()
+                        .filter(now -> failed.getAndSet(now.failed()) > now.failed() || now.isOver())
+                        .switchMap(now -> now.isOver() ? Mono.just(now) : pages.then(Mono.just(now)))
+                        .take(1));
     }
 
-    private Mono<Void> whileConsuming(Flux<?> tasks) {
-        return Mono.using(consuming::incrementAndGet, count -> tasks.then(), count -> consuming.decrementAndGet());
+    private Mono<Void> whileConsuming(Run run, Mono<Boolean> tasksWait, Flux<?> tasks) {
+        Mono<Void> monitor = ConsumerSpec.hasLimit(worker) ? Mono.empty() : slots.monitor(run, tasksWait);
+        Mono<Void> monitored = Mono.using(monitor::subscribe, monitoring -> tasks.then(), Disposable::dispose);
+        return Mono.using(consuming::incrementAndGet, count -> monitored, count -> consuming.decrementAndGet());
     }
 
     /** Makes one attempt, and emits the write that records its result. */
@@ -111,6 +137,7 @@ final class TaskWorker<I, R> {
                 .decode(task, data)
                 .flatMap(input -> Mono.<R>from(
                         OverrunDetector.nonNull(work.apply(new Task<>(task, input.orElse(null), failures, fence)))))
+                .as(slots::track)
                 .singleOptional()
                 .map(result -> Batches.create(run.layout().result(task), results.write(result.orElse(null))));
     }

@@ -134,7 +134,7 @@ public final class Claim {
         return source.begin(this);
     }
 
-    /** Sets the write that records a task's result. Unlike the commit writes, it waits for room in a quota. */
+    /** Sets the write that records a task's result. */
     public void record(Operation write) {
         result = write;
     }
@@ -183,19 +183,7 @@ public final class Claim {
 
     /** Removes the element and the claim, and applies the commit writes, in one transaction. */
     public Mono<Void> done() {
-        Mono<Void> once = Mono.defer(() -> finish(Disposition.DONE, 0, 0, null));
-        return once.onErrorResume(
-                this::isResultOverQuota,
-                full -> Mono.firstWithSignal(
-                        lost(),
-                        once.retryWhen(QuotaWait.of("the result of " + path()).filter(this::isResultOverQuota))));
-    }
-
-    private boolean isResultOverQuota(Throwable failure) {
-        Operation write = result;
-        return write != null
-                && QuotaWait.isExceeded(failure)
-                && write.target().equals(((RefusedException) failure).path());
+        return Mono.defer(() -> finish(Disposition.DONE, 0, 0, null));
     }
 
     Mono<Void> retry(long delayMillis, Duration avoid) {
@@ -240,7 +228,7 @@ public final class Claim {
     /** Repeats the transaction that ends the claim, as long as its failure may pass. */
     private Mono<Void> recover(Throwable first, Mono<Void> once, Disposition outcome) {
         AtomicBoolean maybeApplied = new AtomicBoolean(first instanceof OutcomeUnknownException);
-        // A commit write may exceed a quota that concerns no other element, so it must not keep its slot.
+        // A commit that exceeds a quota is left to the consumer, which frees its slot first.
         Predicate<Throwable> mayPass =
                 failure -> mayPass(failure) || outcome != Disposition.DONE && QuotaWait.isExceeded(failure);
         Mono<Void> repeated = mayPass.test(first)

@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.recipe.work;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.RefusedException;
@@ -8,13 +10,14 @@ import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
-import io.fluxkeeper.client.recipe.work.UnfinishedStarts.Evidence;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Duration;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -24,26 +27,25 @@ import reactor.core.publisher.Mono;
  *
  * <p>The service counts every claim, including those that were given back. When an element is delivered again, its consumer
  * therefore counts the start in a znode, and deletes that znode when the attempt ends or is cancelled. A count survives only
- * if the consumer died first. The last starts of such an element are meant to run alone, and it is set aside after one
- * that did. Thread-safe.
+ * if the consumer died first. The element's last {@link #SUSPECT_STARTS} starts run apart from the other jobs that have such a count, so
+ * that a job which keeps crashing takes no other with it. Thread-safe.
  */
 final class CrashGuard {
     private static final Logger LOG = LoggerFactory.getLogger(CrashGuard.class);
 
-    /** Even an element with a single attempt is delivered again if its consumer dies. */
+    /** Even an element with a single attempt gets this many ordinary starts. */
     private static final int STARTS_MIN = 3;
 
-    /** The number of unfinished starts after which an element runs alone, however many starts it has left. */
-    private static final int SHARED_STARTS_MAX = 4;
+    /** A new job that crashes has no count during its first two starts, so it can end two of these. */
+    private static final int SUSPECT_STARTS = 3;
 
-    /** The delay per unfinished start, which lets the less suspect elements go first. */
-    private static final Duration SUSPECT_DELAY = Duration.ofMillis(100);
+    /** An element's first start is not recorded, so that healthy elements cost no write. */
+    private static final int UNRECORDED_STARTS = 1;
 
-    /** How long a suspect element first waits for the work that is already running. */
-    private static final Duration FIRST_QUIET_WAIT = Duration.ofSeconds(10);
+    /** Consumers of 0.6.0 read a count only if it has these further fields. */
+    private static final String COUNT_SUFFIX = " 0 SHARED";
 
-    /** How long a suspect element first keeps others from starting. */
-    private static final Duration FIRST_TURN = Duration.ofMinutes(1);
+    private static final Pattern COUNT = Pattern.compile("(\\d{1,2}) .*");
 
     private final FluxkeeperClient client;
     private final Suspects suspects;
@@ -56,64 +58,54 @@ final class CrashGuard {
         this.queue = spec.queue();
         this.startsMax = spec.untilEmpty()
                 ? RetryRules.STARTS_MAX
-                : Math.max(STARTS_MIN, Math.min(rules.attempts(), RetryRules.STARTS_MAX));
+                : Math.min(Math.max(STARTS_MIN, rules.attempts()), RetryRules.STARTS_MAX - SUSPECT_STARTS)
+                        + SUSPECT_STARTS;
     }
 
-    /** Completes empty when the work may start. Emits the number of unfinished starts if the element must be set aside instead. */
+    /**
+     * Completes empty when the work on a redelivered element may start. Emits the number of unfinished starts if the element must be
+     * set aside instead.
+     */
     Mono<Integer> admit(Claim claim) {
-        if (!claim.isRedelivered()) {
-            return Mono.firstWithSignal(suspects.awaitStart(claim), claim.lost())
-                    .then(Mono.empty());
-        }
         ZnodeHandle count =
                 claim.session().at(queue.starts().child(claim.name()).value());
         Mono<Integer> admitted = count.get()
-                .map(read -> UnfinishedStarts.decode(read.data()))
+                .map(read -> decode(read.data()))
                 .onErrorComplete(NoNodeException.class)
-                .defaultIfEmpty(UnfinishedStarts.FIRST)
+                .defaultIfEmpty(UNRECORDED_STARTS)
                 .flatMap(unfinished -> admit(claim, count.path(), unfinished))
                 .onErrorResume(failure -> !(failure instanceof Claim.Lost), failure -> admitUncounted(claim, failure));
         return Mono.firstWithSignal(admitted, claim.lost());
     }
 
-    private Mono<Integer> admit(Claim claim, ZnodePath count, UnfinishedStarts before) {
-        if (before.count() >= (before.last() == Evidence.CONCLUSIVE ? startsMax : RetryRules.STARTS_MAX)) {
+    private Mono<Integer> admit(Claim claim, ZnodePath count, int unfinished) {
+        if (unfinished >= startsMax) {
             claim.beforeEnd(reset(claim, count));
-            return Mono.just(before.count());
+            return Mono.just(unfinished);
         }
-        Mono<UnfinishedStarts> start = before.count() < Math.min(startsMax - 1, SHARED_STARTS_MAX)
-                ? suspects.awaitStart(claim).thenReturn(before.plusShared())
-                : awaitTurn(claim, count, before);
+        boolean suspect = unfinished >= startsMax - SUSPECT_STARTS;
+        if (suspect) {
+            LOG.warn(
+                    "{} was started {} times but never finished, so it will run apart from other such jobs",
+                    claim.path(),
+                    unfinished);
+        }
         // A shutdown hook cancels a job that calls System.exit just as it cancels the healthy ones.
-        Mono<Void> atEnd = Mono.defer(
-                () -> claim.isExiting() ? amend(claim, count, before.plus(Evidence.CONCLUSIVE)) : reset(claim, count));
-        return start.flatMap(now -> write(claim, count, now).doFirst(() -> claim.beforeEnd(atEnd)))
+        Mono<Void> atEnd = Mono.defer(() -> claim.isExiting() ? Mono.empty() : reset(claim, count));
+        // Without a count, the element may just have been given back, so it neither waits nor makes a suspect wait.
+        Mono<Void> turn = unfinished > UNRECORDED_STARTS ? suspects.awaitStart(claim, suspect) : Mono.empty();
+        return turn.then(write(claim, count, unfinished + 1).doFirst(() -> claim.beforeEnd(atEnd)))
                 .then(Mono.empty());
     }
 
-    private Mono<UnfinishedStarts> awaitTurn(Claim claim, ZnodePath count, UnfinishedStarts before) {
-        Duration length = before.extend(FIRST_TURN);
-        LOG.info(
-                "{} was running during {} crashes, so it will run alone for up to {} s",
-                claim.path(),
-                before.count(),
-                length.toSeconds());
-        // A job that has survived its turn goes last, or the others would never be alone.
-        int rank = before.last() == Evidence.SURVIVED ? RetryRules.STARTS_MAX : before.count();
-        return Mono.delay(SUSPECT_DELAY.multipliedBy(rank))
-                .flatMap(due -> suspects.awaitTurn(
-                        claim,
-                        before.extend(FIRST_QUIET_WAIT),
-                        length,
-                        amend(claim, count, before.plus(Evidence.SURVIVED))))
-                .map(alone -> before.plus(alone ? Evidence.CONCLUSIVE : Evidence.SHARED));
+    /** Lets suspects start beside a claim whose work has ended. */
+    void workEnded(Claim claim) {
+        suspects.end(claim);
     }
 
-    private static Mono<Void> amend(Claim claim, ZnodePath count, UnfinishedStarts starts) {
-        return claim.fence()
-                .run(multi -> multi.set(count.value(), starts.encode()))
-                .onErrorComplete()
-                .then();
+    private static int decode(byte @Nullable [] data) {
+        Matcher count = COUNT.matcher(data == null ? "" : new String(data, UTF_8));
+        return count.matches() ? Integer.parseInt(count.group(1)) : UNRECORDED_STARTS;
     }
 
     /** A consumer that outlives its session has not crashed. But if that keeps happening, the element may be stalling the process. */
@@ -131,11 +123,13 @@ final class CrashGuard {
     }
 
     /** Replaces the znode, so that a consumer that would not be allowed to reset the count cannot raise it. */
-    private Mono<?> write(Claim claim, ZnodePath path, UnfinishedStarts starts) {
+    private Mono<?> write(Claim claim, ZnodePath path, int starts) {
         Mono<Void> write = claim.fence()
-                .run(multi -> (starts.count() > 2 ? multi : multi.create(path.value(), null, CreateMode.PERSISTENT))
+                .run(multi -> (starts > UNRECORDED_STARTS + 1
+                                ? multi
+                                : multi.create(path.value(), null, CreateMode.PERSISTENT))
                         .delete(path.value(), Operation.ANY_VERSION)
-                        .create(path.value(), starts.encode(), CreateMode.PERSISTENT))
+                        .create(path.value(), (starts + COUNT_SUFFIX).getBytes(UTF_8), CreateMode.PERSISTENT))
                 .then();
         return write.onErrorResume(
                 NoNodeException.class,
@@ -149,10 +143,5 @@ final class CrashGuard {
         }
         LOG.info("the start of {} cannot be counted: {}", claim.path(), failure.toString());
         return claim.starts() > RetryRules.STARTS_MAX ? Mono.just(claim.starts() - 1) : Mono.empty();
-    }
-
-    /** The fast path of {@link #admit(Claim)}: returns true if the work may start now. */
-    boolean tryAdmit(Claim claim) {
-        return !claim.isRedelivered() && suspects.tryStart(claim);
     }
 }

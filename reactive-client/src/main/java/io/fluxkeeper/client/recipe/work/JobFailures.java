@@ -1,8 +1,10 @@
 package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.DoNotRetryException;
 import io.fluxkeeper.client.recipe.support.RecipeMeters;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,26 @@ public record JobFailures(FluxkeeperClient client, ZnodePath recipe, RetryRules 
 
     private static final String CAUSED_BY = "; caused by ";
 
+    /** Whether the job must be set aside after this failure. */
+    public boolean isLast(int failures, Throwable why) {
+        return failures >= rules.attempts() || forbidsRetry(why);
+    }
+
+    public static boolean forbidsRetry(Throwable why) {
+        return hasCause(why, DoNotRetryException.class::isInstance);
+    }
+
+    /** Tests the failure itself too. */
+    static boolean hasCause(Throwable failure, Predicate<Throwable> test) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth <= CAUSES_MAX; depth++, cause = cause.getCause()) {
+            if (test.test(cause)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Returns the reason to store.
      *
@@ -25,7 +47,7 @@ public record JobFailures(FluxkeeperClient client, ZnodePath recipe, RetryRules 
      */
     public String report(Object job, int failures, Throwable why) {
         String reason = describe(why);
-        boolean last = failures >= rules.attempts();
+        boolean last = isLast(failures, why);
         LOG.warn(
                 "attempt " + failures + " of " + rules.attempts() + " at " + job + " failed: " + reason,
                 failures == 1 || last ? why : null);

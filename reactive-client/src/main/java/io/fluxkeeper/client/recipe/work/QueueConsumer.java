@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RecipeMeters;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.Shutdown;
@@ -10,7 +11,6 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -59,14 +59,14 @@ public final class QueueConsumer {
     /** Delays the failure of a consumer that starts on a closed client. Otherwise {@code retry()} would spin on the closing thread. */
     private static final Duration CLOSED_DELAY = Duration.ofMillis(100);
 
-    /** A job that runs this long counts only towards {@link ConsumerSpec#concurrencyMax}. */
-    private static final Duration SLOW_JOB = Duration.ofSeconds(2);
-
     private final FluxkeeperClient client;
     private final ConsumerSpec spec;
     private final RetryRules rules;
     private final CrashGuard crashes;
     private final JobFailures failures;
+    private final FailureStreak streak;
+    private final BackPressure backPressure = new BackPressure();
+    private final Slots slots = new Slots();
     private final Shutdown shutdown;
     private final Disposable.Composite resources = Disposables.composite();
     private final Sinks.Empty<Void> stopping = Sinks.empty();
@@ -86,7 +86,9 @@ public final class QueueConsumer {
     private volatile boolean closing;
     private volatile boolean startedAfterClose;
 
-    public QueueConsumer(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules) {
+    /** @param streak outlives this consumer, so that resubscribing after a failure does not reset it */
+    public QueueConsumer(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules, FailureStreak streak) {
+        this.streak = streak;
         this.client = client;
         this.spec = spec;
         this.rules = rules;
@@ -97,15 +99,20 @@ public final class QueueConsumer {
 
     /** Passes each claim to the handler, and releases the claim if the handler has not ended it. Subscribe once. */
     public <R> Flux<R> run(Function<Claim, Publisher<R>> handler) {
-        return claims().flatMap(
+        return slots.limit(claims())
+                .flatMap(
                         claim -> handle(claim, handler)
-                                .concatWith(Mono.defer(() -> pause).then(Mono.empty())),
-                        spec.concurrencyMax())
+                                .concatWith(Mono.defer(this::beforeNextJob).then(Mono.empty())),
+                        spec.concurrency() + Slots.WAITING_MAX)
                 .concatWith(Mono.fromSupplier(failure::get).flatMap(Mono::error))
                 .concatWith(Mono.defer(this::failIfClosing))
                 .doFirst(this::open)
                 .doFinally(end -> whenRunning(Claim::ended).subscribe(null, null, resources::dispose))
                 .as(FatalErrors::isolate);
+    }
+
+    private Mono<Void> beforeNextJob() {
+        return pause.and(streak.pause(spec.concurrency(), stopping.asMono()));
     }
 
     private void open() {
@@ -138,25 +145,7 @@ public final class QueueConsumer {
 
     private Flux<Claim> claims() {
         Flux<Claim> claims = Flux.defer(() -> stopped ? Flux.empty() : ClaimSource.claims(client, spec));
-        if (spec.concurrencyMax() > spec.concurrency()) {
-            Semaphore slowSlots = new Semaphore(spec.concurrencyMax() - spec.concurrency());
-            claims = claims.flatMap(
-                    claim -> Flux.just(claim)
-                            .concatWith(untilSlow(claim, slowSlots).then(Mono.empty())),
-                    spec.concurrency());
-        }
-        return claims.takeUntilOther(stopping.asMono());
-    }
-
-    /** Completes when the job has ended, or has moved to a slot for slow jobs. */
-    private static Mono<Void> untilSlow(Claim claim, Semaphore slowSlots) {
-        return claim.ended().timeout(SLOW_JOB, Mono.defer(() -> {
-            if (!slowSlots.tryAcquire()) {
-                return claim.ended();
-            }
-            claim.ended().subscribe(null, null, slowSlots::release);
-            return Mono.empty();
-        }));
+        return beforeNextJob().thenMany(claims).takeUntilOther(stopping.asMono());
     }
 
     private <R> Flux<R> handle(Claim claim, Function<Claim, Publisher<R>> handler) {
@@ -200,7 +189,7 @@ public final class QueueConsumer {
             Claim claim,
             Function<byte @Nullable [], ? extends Publisher<? extends R>> work,
             Consumer<Throwable> failed) {
-        if (crashes.tryAdmit(claim)) {
+        if (!claim.isRedelivered()) {
             return execute(claim, work, failed);
         }
         return crashes.admit(claim)
@@ -230,11 +219,36 @@ public final class QueueConsumer {
 
     private <R> Mono<List<R>> remove(Claim claim, List<R> results) {
         undelivered.addAndGet(results.size());
-        Mono<Void> removed = claim.done().doOnSuccess(done -> failuresInARow.set(0));
+        Mono<Void> removed = claim.done()
+                .onErrorResume(QuotaWait::isExceeded, full -> commitWhenThereIsRoom(claim))
+                .doOnSuccess(done -> {
+                    failuresInARow.set(0);
+                    streak.succeeded();
+                });
         return results.isEmpty()
                 ? removed.then(Mono.empty())
                 : removed.doOnError(notRemoved -> undelivered.addAndGet(-results.size()))
                         .thenReturn(results);
+    }
+
+    private Mono<Void> commitWhenThereIsRoom(Claim claim) {
+        return withoutSlot(
+                claim, claim.done().retryWhen(backPressure.ofCommit(claim.path(), full -> true, claim.lost())));
+    }
+
+    /** The service cannot delay an element without counting a failure, so the claim is kept for the delay, and then released. */
+    private Mono<Void> restartWhenThereIsRoom(Claim claim, Throwable full) {
+        return withoutSlot(
+                claim,
+                Mono.firstWithSignal(
+                        stopping.asMono(),
+                        claim.lost(),
+                        backPressure.beforeRestart(claim.path(), full, claim.starts())));
+    }
+
+    /** A full quota may concern no other job, so the others go on. */
+    private Mono<Void> withoutSlot(Claim claim, Mono<Void> wait) {
+        return slots.whileWaiting(wait).doFirst(() -> crashes.workEnded(claim));
     }
 
     /** A shutdown makes healthy jobs fail. Such a job keeps its slot, so that no others follow it, and is given back in the end. */
@@ -262,11 +276,18 @@ public final class QueueConsumer {
 
     private Mono<Void> countFailure(Claim claim, Throwable why) {
         int failed = claim.failures() + 1;
+        if (JobFailures.forbidsRetry(why)) { // the job is at fault, not the consumer
+            return claim.setAside(failures.report(claim.path(), failed, why));
+        }
+        if (BackPressure.isCauseOf(why)) {
+            return restartWhenThereIsRoom(claim, why);
+        }
         int inARow = failuresInARow.updateAndGet(before -> Math.min(HOPELESS_FAILURES, before + 1));
+        long delayMillis = streak.failed(rules, failed);
         String reason = failures.report(claim.path(), failed, why);
-        return failed >= rules.attempts()
+        return failures.isLast(failed, why)
                 ? claim.setAside(reason)
-                : claim.retry(rules.delayMillis(failed), avoidance(inARow, failed == rules.attempts() - 1));
+                : claim.retry(delayMillis, avoidance(inARow, failed == rules.attempts() - 1));
     }
 
     private static Duration avoidance(int failuresInARow, boolean lastAttempt) {

@@ -16,10 +16,10 @@ public record RetryRules(
         int attempts, Duration firstDelay, @Nullable Duration timeLimit) {
     public static final Duration USUAL_DELAY = Duration.ofSeconds(1);
 
-    /** A task that was started this often without an outcome probably crashes its workers, and is set aside. */
+    /** A job that was started this often without an outcome probably crashes its workers, and is set aside. */
     public static final int STARTS_MAX = 20;
 
-    private static final Duration GROWN_DELAY_MAX = Duration.ofMinutes(1);
+    static final Duration GROWN_DELAY_MAX = Duration.ofMinutes(1);
     private static final Duration OPTION_MAX = Duration.ofDays(365);
     private static final int DOUBLINGS_MAX = 20;
 
@@ -49,8 +49,13 @@ public record RetryRules(
                                 "the work exceeded its time limit of " + limit.toMillis() + " ms")));
     }
 
-    public long delayMillis(int failures) {
-        long first = firstDelay.toMillis();
-        return Math.max(first, Math.min(first << Math.min(failures - 1, DOUBLINGS_MAX), GROWN_DELAY_MAX.toMillis()));
+    long delayMillis(long failures) {
+        return doubled(firstDelay, failures - 1, GROWN_DELAY_MAX);
+    }
+
+    /** Returns milliseconds. The limit applies only to the growth. */
+    static long doubled(Duration first, long times, Duration limit) {
+        long millis = first.toMillis();
+        return Math.max(millis, Math.min(millis << Math.min(times, DOUBLINGS_MAX), limit.toMillis()));
     }
 }

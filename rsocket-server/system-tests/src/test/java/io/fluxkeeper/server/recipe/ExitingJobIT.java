@@ -65,6 +65,10 @@ class ExitingJobIT {
                     .main(Application.class, SCENE.server().clientAddress(), thread)
                     .run(Duration.ofSeconds(70));
             assertThat(result.code()).as(result.output()).isEqualTo(EXIT_CODE);
+            if (thread.equals("timer")) { // skips three crashes, each of which would take a JVM
+                String bad = client.at("/queue/ready").childNames().blockLast();
+                client.at("/queue/starts/" + bad).put("4 0 SHARED").block();
+            }
         }
 
         Queue<String> started = new ConcurrentLinkedQueue<>();
@@ -74,6 +78,6 @@ class ExitingJobIT {
         consumer.dispose();
 
         assertThat(started).containsExactly("healthy");
-        assertThat(QUEUE.failed(client).single().block().reason()).contains("started 3 times");
+        assertThat(QUEUE.failed(client).single().block().reason()).contains("started 6 times");
     }
 }

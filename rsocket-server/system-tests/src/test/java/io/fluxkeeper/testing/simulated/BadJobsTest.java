@@ -152,7 +152,7 @@ class BadJobsTest {
                                             : Mono.delay(ofSeconds(1)).thenReturn(n))
                             .doOnNext(done::add));
 
-            for (int restarts = 0; restarts <= 6; restarts++) {
+            for (int restarts = 0; restarts <= 12; restarts++) {
                 int before = crashes.size();
                 Instant calm = ensemble.clock().instant().plusSeconds(30);
                 ensemble.runUntil(() ->
@@ -163,10 +163,10 @@ class BadJobsTest {
             }
 
             assertThat(done).hasSize(10);
-            assertThat(crashes).hasSizeLessThanOrEqualTo(6);
+            assertThat(crashes).hasSizeLessThanOrEqualTo(12);
             assertThat(ensemble.await(QUEUE.failed(client).collectList()))
                     .hasSize(2)
-                    .allMatch(failed -> failed.reason().contains("started 3 times"));
+                    .allMatch(failed -> failed.reason().contains("started 6 times"));
             assertThat(ensemble.await(client.at("/queue/starts").childNames().count()))
                     .isZero();
         });
@@ -207,11 +207,8 @@ class BadJobsTest {
             });
 
             assertThat(ensemble.await(results.take(ofSeconds(5)).count())).isEqualTo(5);
-            assertThat(ensemble.await(QUEUE.failed(client).collectList()))
-                    .hasSize(5)
-                    .first()
-                    .asString()
-                    .contains("QUOTA_EXCEEDED");
+            assertThat(ensemble.await(QUEUE.failed(client).single()).reason()).contains("NoClassDefFoundError");
+            assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(4);
         });
     }
 
@@ -231,7 +228,7 @@ class BadJobsTest {
                                     .retryDelay(ofSeconds(10))
                                     .process(own, 4, taken -> Mono.just(1 / Math.min(0, taken.value())))
                                     .doOnNext(done::add));
-                    ensemble.runFor(ofSeconds(30));
+                    ensemble.runFor(ofSeconds(180)); // a consumer slows down while all its jobs fail
 
                     ensemble.await(QUEUE.put(client, -1).repeat(19).then());
 

@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
 /** A job that has crashed no consumer is not set aside. */
 class HealthyJobsTest {
     private static final SharedQueue<Integer> QUEUE = Jobs.QUEUE.attempts(3);
-    private static final int INTERRUPTIONS = 4;
+    private static final int INTERRUPTIONS = 7;
 
     private static void assertStillQueued(SimulatedEnsemble ensemble) {
         FluxkeeperClient client = ensemble.client();
@@ -87,45 +87,17 @@ class HealthyJobsTest {
         });
     }
 
-    /** If the healthy job outlasts its turn, either job could have caused the third crash, and only a fourth tells which. */
+    /** Either job may be the first in its queue, and may run much longer than the other. */
     @ParameterizedTest
-    @CsvSource({"/other,5,3", "/other,100,4", "/queue,100,4"})
-    void aJobIsNotBlamedForAnotherInItsProcess(String crashingQueue, int workSeconds, int crashesNeeded) {
-        simulate((ensemble, client) -> {
-            SharedQueue<Integer> crashing = SharedQueue.of(crashingQueue, Integer.class);
-            ensemble.await(fill(client, 1).then(crashing.put(client, -1)));
-            AtomicInteger crashes = new AtomicInteger();
-            List<Integer> done = new ArrayList<>();
-            Function<Integer, Mono<Integer>> work = n -> n < 0
-                    ? Mono.delay(ofSeconds(1))
-                            .doOnNext(now -> crashes.incrementAndGet())
-                            .then(Mono.never())
-                    : Mono.delay(ofSeconds(workSeconds)).thenReturn(n);
-            SimulatedProcess consumer = ensemble.start(
-                    "a",
-                    own -> Flux.just("/queue", "/other")
-                            .flatMap(path -> SharedQueue.of(path, Integer.class)
-                                    .attempts(3)
-                                    .consume(own, 2, work))
-                            .doOnNext(done::add));
-            for (int i = 0; i < crashesNeeded; i++) {
-                int before = crashes.get();
-                ensemble.runUntil(() -> crashes.get() > before, ofMinutes(3));
-                consumer.kill();
-                ensemble.runFor(ofSeconds(15));
-                consumer.restart();
-            }
-            ensemble.runFor(ofSeconds(workSeconds + 15L));
-            assertThat(done).containsExactly(0);
-            assertThat(crashes).hasValue(crashesNeeded);
-            assertThat(ensemble.await(crashing.failed(client).count())).isOne();
-        });
-    }
-
-    /** Either job may be the first in its queue, and may outlast the other's first turn. */
-    @ParameterizedTest
-    @CsvSource({"/queue,3,90,100,true", "/queue,3,90,100,false", "/other,3,300,2000,true", "/other,10,90,100,false"})
-    void aJobIsNotBlamedForALateCrash(
+    @CsvSource({
+        "/other,3,1,5,false",
+        "/queue,3,1,100,false",
+        "/queue,3,90,100,true",
+        "/queue,3,90,100,false",
+        "/other,3,300,2000,true",
+        "/other,10,90,100,false"
+    })
+    void aJobIsNotBlamedForAnotherInItsProcess(
             String crashingQueue, int attempts, int crashSeconds, int workSeconds, boolean crashingFirst) {
         simulate((ensemble, client) -> {
             SharedQueue<Integer> crashing =
@@ -152,36 +124,80 @@ class HealthyJobsTest {
             while (ensemble.await(QUEUE.size(client)) + ensemble.await(crashing.size(client)) > 0) {
                 ensemble.runFor(ofSeconds(5));
                 if (crashed.getAndSet(false)) {
-                    assertThat(++crashes).isLessThanOrEqualTo(Math.max(attempts, 6));
+                    assertThat(++crashes).isLessThanOrEqualTo(attempts + 3);
                     consumer.kill();
                     ensemble.runFor(ofSeconds(15));
                     consumer.restart();
                 }
             }
             assertThat(done).containsExactly(0);
+            assertThat(crashes).isEqualTo(attempts + 3);
             assertThat(ensemble.await(crashing.failed(client).count())).isOne();
         });
     }
 
-    @Test
-    void aLastStartIsNotBlamedForANewJob() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 5})
+    void twoKillsCostNothing(int attempts) {
         simulate((ensemble, client) -> {
-            ensemble.await(fill(client, 1));
-            List<Integer> started = new ArrayList<>();
-            SimulatedProcess consumer = ensemble.start(
-                    "a", own -> QUEUE.consume(own, 2, n -> Mono.never().doFirst(() -> started.add(n))));
-            for (int crash = 1; crash <= 3; crash++) {
-                ensemble.runUntil(() -> started.contains(0));
-                if (crash == 3) {
-                    ensemble.await(QUEUE.put(client, 1));
-                    ensemble.runUntil(() -> started.contains(1), ofMinutes(2));
-                }
-                consumer.kill();
-                started.clear();
-                ensemble.runFor(ofSeconds(15));
-                consumer.restart();
-            }
-            ensemble.runUntil(() -> started.contains(0), ofMinutes(2));
+            List<Integer> started = killRepeatedly(ensemble, QUEUE.attempts(attempts), 31, 2);
+
+            ensemble.await(QUEUE.put(client, -1));
+
+            ensemble.runUntil(() -> started.size() == 31, ofSeconds(1));
         });
+    }
+
+    @Test
+    void aNewElementDoesNotWaitForTheJobsThatRunApart() {
+        simulate((ensemble, client) -> {
+            List<Integer> started = killRepeatedly(ensemble, QUEUE, 30, 3);
+            assertThat(started).hasSize(1);
+
+            ensemble.await(QUEUE.put(client, -1));
+
+            ensemble.runUntil(() -> started.contains(-1), ofSeconds(20)); // the first slot that is free
+            ensemble.runUntil(() -> started.size() == 31, ofMinutes(11));
+            assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+        });
+    }
+
+    @Test
+    void aJobThatWasOnlyGivenBackNeitherWaitsForASuspectNorHoldsItUp() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 3));
+            ensemble.await(QUEUE.consume(client, 3, n -> Mono.never())
+                    .take(ofSeconds(1))
+                    .then());
+            ensemble.await(client.at("/queue/starts/500-0000000001").put("3 1 SURVIVED")); // as 0.6.0 writes it
+            AtomicInteger started = new AtomicInteger();
+
+            QUEUE.consume(client, 3, n -> Mono.never().doFirst(started::incrementAndGet))
+                    .subscribe();
+
+            ensemble.runUntil(() -> started.get() == 3, ofSeconds(1));
+            assertThat(ensemble.await(client.at("/queue/starts/500-0000000001").text()))
+                    .isEqualTo("4 0 SHARED");
+        });
+    }
+
+    /** Kills a consumer of 30 jobs of 20 seconds, and returns a live list of the jobs that it starts after the last kill. */
+    private static List<Integer> killRepeatedly(
+            SimulatedEnsemble ensemble, SharedQueue<Integer> queue, int concurrency, int kills) {
+        ensemble.await(fill(ensemble.client(), 30));
+        List<Integer> started = new ArrayList<>();
+        SimulatedProcess consumer = ensemble.start(
+                "a",
+                own -> queue.consume(
+                        own, concurrency, n -> Mono.delay(ofSeconds(20)).doFirst(() -> started.add(n))));
+        ensemble.runFor(ofSeconds(2));
+        for (int i = 0; i < kills; i++) {
+            consumer.kill();
+            ensemble.runFor(ofSeconds(5));
+            started.clear();
+            consumer.restart();
+            ensemble.runFor(ofSeconds(2));
+        }
+        return started;
     }
 }

@@ -103,16 +103,21 @@ class JobLimitsTest {
     }
 
     @Test
-    void aResultThatNeverFitsFailsOnlyItsTask() {
+    void aResultThatDoesNotFitHoldsUpNoOtherTaskAndCostsNoAttempt() {
         simulate((ensemble, client) -> {
             Tasks<Integer, String> run =
                     Tasks.of("/run", Integer.class, String.class).attempts(1);
             ensemble.await(run.submit(client, List.of(10_000, 1))
                     .then(client.admin().setQuota("/run", new QuotaLimits(null, null, null, 5_000L))));
 
-            ensemble.await(run.work(client, WORKER.concurrency(1), task -> Mono.just("x".repeat(task.input()))));
+            run.work(client, WORKER.concurrency(1), task -> Mono.just("x".repeat(task.input())))
+                    .subscribe();
+            ensemble.runFor(ofSeconds(100));
+            assertThat(ensemble.await(run.progress(client).next())).isEqualTo(new Progress(2, 1, 0));
 
-            assertThat(ensemble.await(run.progress(client).next())).isEqualTo(new Progress(2, 1, 1));
+            ensemble.await(client.admin().deleteQuota("/run"));
+
+            assertThat(ensemble.await(run.results(client).count())).isEqualTo(2);
         });
     }
 

@@ -2,6 +2,7 @@ package io.fluxkeeper.testing.simulated;
 
 import static io.fluxkeeper.testing.simulated.Jobs.RUN;
 import static io.fluxkeeper.testing.simulated.Jobs.WORKER;
+import static io.fluxkeeper.testing.simulated.Jobs.logOf;
 import static io.fluxkeeper.testing.simulated.Jobs.numbers;
 import static io.fluxkeeper.testing.simulated.Jobs.simulate;
 import static java.time.Duration.ofMillis;
@@ -14,12 +15,15 @@ import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.task.Progress;
+import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -35,23 +39,38 @@ class OlderTaskProgramsTest {
                 .then(client.at("/run/plan").put("{\"tasks\":3,\"pages\":3,\"attempts\":3,\"submission\":\"a\"}"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"false,32,1", "true,32,1", "false,8,0", "true,8,0"})
+    void aDefaultWorkerRunsEightSlowTasksAndWarnsOnceIfOthersWait(boolean onPages, int tasks, int warnings) {
+        List<String> log = logOf(
+                Tasks.class,
+                () -> simulate((ensemble, client) -> {
+                    AtomicInteger started = new AtomicInteger();
+                    ensemble.await(RUN.submit(client, numbers(tasks)));
+                    if (onPages) {
+                        ensemble.await(client.at("/run/pages").put(null));
+                    }
+
+                    RUN.work(client, WORKER, task -> Mono.<Integer>never().doFirst(started::incrementAndGet))
+                            .subscribe();
+                    ensemble.runFor(ofSeconds(90));
+
+                    assertThat(started).hasValue(8);
+                }));
+
+        assertThat(log).hasSize(warnings).allMatch(line -> line.contains("Worker.concurrency"));
+    }
+
     @Test
-    void tasksThatWaitForEachOtherAllStartByDefault() {
-        simulate((ensemble, client) -> {
-            AtomicInteger started = new AtomicInteger();
-            ensemble.await(RUN.submit(client, numbers(250)));
-
-            RUN.work(client, WORKER, task -> Mono.<Integer>never().doFirst(started::incrementAndGet))
-                    .subscribe();
-            ensemble.runFor(ofSeconds(90));
-
-            assertThat(started).hasValue(200);
-            assertThat(ensemble.await(client.at("/run")
-                            .subtree()
-                            .filter(znode -> znode.path().value().contains("/claims/"))
-                            .count()))
-                    .isEqualTo(200);
-        });
+    void aBusyWorkerThatFinishesTasksDoesNotWarn() {
+        assertThat(logOf(
+                        Tasks.class,
+                        () -> simulate((ensemble, client) -> ensemble.await(RUN.submit(client, numbers(64))
+                                .then(RUN.work(
+                                        client,
+                                        WORKER,
+                                        task -> Mono.delay(ofSeconds(5)).thenReturn(1)))))))
+                .isEmpty();
     }
 
     @Test

@@ -172,6 +172,9 @@ public final class RecipeChaos {
         });
         ensemble.troubleFor(TROUBLE);
         phase = Phase.FINISH;
+        if (semanticsVersion >= SemanticsVersion.QUOTAS) {
+            ensemble.await(observer.admin().deleteQuota("/tenant"));
+        }
         ensemble.runFor(ofSeconds(8));
         checkNothingIsLost();
         phase = Phase.HANG;

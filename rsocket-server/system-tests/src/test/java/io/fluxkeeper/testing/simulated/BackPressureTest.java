@@ -1,0 +1,251 @@
+package io.fluxkeeper.testing.simulated;
+
+import static io.fluxkeeper.testing.simulated.Jobs.QUEUE;
+import static io.fluxkeeper.testing.simulated.Jobs.RUN;
+import static io.fluxkeeper.testing.simulated.Jobs.WORKER;
+import static io.fluxkeeper.testing.simulated.Jobs.fill;
+import static io.fluxkeeper.testing.simulated.Jobs.limit;
+import static io.fluxkeeper.testing.simulated.Jobs.logOf;
+import static io.fluxkeeper.testing.simulated.Jobs.numbers;
+import static io.fluxkeeper.testing.simulated.Jobs.simulate;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.client.recipe.work.QueueConsumer;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** A full queue, a full quota and an outage slow a consumer down, and set no job aside. */
+class BackPressureTest {
+    private static final SharedQueue<Integer> NEXT =
+            SharedQueue.of("/next", Integer.class).capacity(10);
+
+    private final AtomicInteger starts = new AtomicInteger();
+
+    private Flux<Integer> forward(FluxkeeperClient client) {
+        return QUEUE.attempts(1).process(client, 4, order -> {
+            starts.incrementAndGet();
+            order.onCommit(multi -> NEXT.put(multi, order.value()));
+            return Mono.just(order.value());
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60,60", "300,114"})
+    void aCommitWaitsForRoomWithoutRepeatingTheWork(int orders, int startsWhileFull) {
+        List<String> log = logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(fill(client, orders));
+                    List<Integer> done = new ArrayList<>();
+                    forward(client).subscribe(done::add);
+                    ensemble.runFor(ofSeconds(22));
+                    assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+                    assertThat(starts).hasValue(startsWhileFull);
+
+                    assertThat(ensemble.await(NEXT.consume(client, 4, Mono::just)
+                                    .take(orders)
+                                    .collectList()))
+                            .containsExactlyInAnyOrderElementsOf(numbers(orders));
+                    ensemble.runUntil(() -> done.size() == orders);
+                    assertThat(starts).hasValue(orders);
+                }));
+
+        assertThat(log).singleElement().asString().contains("waiting for room", "/next");
+    }
+
+    @Test
+    void theConcurrencyIsUnchangedAfterAWait() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 30));
+            QUEUE.process(client, 4, order -> {
+                        order.onCommit(multi -> NEXT.put(multi, order.value()));
+                        return order.value() < 0 ? Mono.never().doFirst(starts::incrementAndGet) : Mono.empty();
+                    })
+                    .subscribe();
+            ensemble.runFor(ofSeconds(5));
+            ensemble.await(NEXT.consume(client, 4, Mono::just).take(30).then());
+            ensemble.await(QUEUE.put(client, -1).repeat(19).then());
+            ensemble.runFor(ofSeconds(5));
+
+            assertThat(starts).hasValue(4);
+        });
+    }
+
+    @Test
+    void closingGivesTheWaitingElementsBack() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 20));
+            FluxkeeperClient own = ensemble.client();
+            forward(own).onErrorComplete().subscribe();
+            ensemble.runFor(ofSeconds(5));
+
+            ensemble.await(own.close(), ofSeconds(5));
+
+            assertThat(ensemble.await(QUEUE.process(client, 4, order -> Mono.just(order.failures()))
+                            .take(ofSeconds(2))
+                            .collectList()))
+                    .hasSize(10)
+                    .containsOnly(0);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void workThatFindsAQueueFullIsRepeatedWithoutAnAttempt(int version) {
+        simulate(version, (ensemble, client) -> {
+            ensemble.await(fill(client, 30));
+            QUEUE.attempts(1)
+                    .process(client, 1, order -> NEXT.put(client, order.value()).doFirst(starts::incrementAndGet))
+                    .subscribe();
+            ensemble.runFor(ofSeconds(22));
+            assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+            assertThat(starts).hasValueLessThanOrEqualTo(10 + 20 * 5);
+
+            assertThat(ensemble.await(
+                            NEXT.consume(client, 4, Mono::just).take(30).collectList()))
+                    .containsExactlyInAnyOrderElementsOf(numbers(30));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aFullQuotaCostsATaskNoAttempt(boolean onPages, boolean atCommit) {
+        simulate((ensemble, client) -> {
+            ensemble.await(limit(client, "/tenant", 1).then(RUN.attempts(1).submit(client, numbers(3))));
+            if (onPages) {
+                ensemble.await(client.at("/run/pages").put(null));
+            }
+            RUN.work(client, WORKER, task -> {
+                        String path = "/tenant/" + task.number();
+                        if (!atCommit) {
+                            return client.at(path).create("").thenReturn(task.failures());
+                        }
+                        task.onCommit(multi -> multi.create(path, null, CreateMode.PERSISTENT));
+                        return Mono.just(task.failures());
+                    })
+                    .subscribe();
+            ensemble.runFor(ofSeconds(100));
+
+            ensemble.await(client.admin().deleteQuota("/tenant"));
+
+            assertThat(ensemble.await(RUN.results(client).collectList())).containsExactly(0, 0, 0);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"process,4,22", "process,200,22", "consume,4,22", "process,1,90", "tasks,8,22", "pages,8,22"})
+    void anOutageSetsNothingAside(String consumer, int concurrency, int seconds) {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    AtomicBoolean down = new AtomicBoolean(true);
+                    List<Integer> stored = new ArrayList<>();
+                    Function<Integer, Mono<Integer>> store = n -> Mono.delay(ofMillis(10))
+                            .doFirst(starts::incrementAndGet)
+                            .flatMap(sent -> down.get() ? Mono.error(new IllegalStateException("down")) : Mono.just(n))
+                            .doOnNext(stored::add);
+                    ensemble.await(fill(client, 200).then(RUN.submit(client, numbers(200))));
+                    if (consumer.equals("pages")) {
+                        ensemble.await(client.at("/run/pages").put(null));
+                    }
+                    switch (consumer) {
+                        case "process" ->
+                            QUEUE.process(client, concurrency, job -> store.apply(job.value()))
+                                    .subscribe();
+                        case "consume" ->
+                            QUEUE.consume(client, concurrency, store).retry().subscribe();
+                        default ->
+                            RUN.work(client, WORKER, task -> store.apply(task.input()))
+                                    .subscribe();
+                    }
+                    ensemble.runFor(ofSeconds(seconds));
+                    assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+                    assertThat(starts).hasValueLessThan(20 * concurrency + seconds);
+
+                    down.set(false);
+
+                    if (concurrency < 200 && !consumer.equals("pages")) { // only the jobs that have failed wait longer
+                        ensemble.runUntil(() -> stored.size() > 100, ofSeconds(10));
+                    }
+                    ensemble.runUntil(() -> stored.size() == 200, ofSeconds(70));
+                }));
+    }
+
+    @Test
+    void failuresAmongSuccessesSlowNothingDown() {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(fill(client, 100));
+                    QUEUE.process(client, 1, job -> Mono.just(1 / (job.value() % 10)))
+                            .subscribe(done -> starts.incrementAndGet());
+
+                    ensemble.runUntil(() -> starts.get() == 90, ofSeconds(2));
+                    ensemble.runFor(ofSeconds(17));
+                    assertThat(ensemble.await(QUEUE.failed(client).count())).isEqualTo(10);
+                }));
+    }
+
+    /** The queue and ten elements take 14 znodes and 10 bytes, and a consumer takes two more znodes. */
+    @ParameterizedTest
+    @CsvSource({"20,,true", "16,,true", "14,,false", ",10,false"})
+    void retryFailedWorksUnderAQuotaThatHadRoomForTheElements(Long znodes, Long bytes, boolean consumerRuns) {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(fill(client, 10)
+                            .then(client.admin().setQuota("/queue", new QuotaLimits(null, null, znodes, bytes))));
+                    AtomicBoolean broken = new AtomicBoolean(true);
+                    Flux<Integer> results = QUEUE.attempts(1)
+                            .process(
+                                    client,
+                                    4,
+                                    job -> broken.get() ? Mono.error(new IllegalStateException()) : Mono.just(1));
+                    Disposable consumer = results.subscribe();
+                    ensemble.runFor(ofSeconds(5));
+                    assertThat(ensemble.await(QUEUE.failed(client).count())).isEqualTo(10);
+                    broken.set(false);
+                    if (!consumerRuns) {
+                        consumer.dispose();
+                        ensemble.runFor(ofSeconds(1));
+                    }
+
+                    assertThat(ensemble.await(QUEUE.retryFailed(client))).isEqualTo(10);
+
+                    ensemble.runFor(ofSeconds(1));
+                    assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+                    assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(consumerRuns ? 0 : 10);
+                }));
+    }
+
+    @Test
+    void failedTasksAreRetriedUnderAQuotaThatHadRoomForThem() {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(RUN.attempts(1)
+                            .submit(client, numbers(20))
+                            .then(RUN.work(client, WORKER, task -> Mono.error(new IllegalStateException()))));
+                    long znodes = ensemble.await(client.at("/run").subtree().count());
+                    ensemble.await(client.admin().setQuota("/run", new QuotaLimits(null, null, znodes - 10, null)));
+
+                    assertThat(ensemble.await(RUN.retryFailed(client))).isEqualTo(20);
+                }));
+    }
+}
