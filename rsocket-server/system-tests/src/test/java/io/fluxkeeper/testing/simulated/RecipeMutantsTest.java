@@ -57,7 +57,7 @@ class RecipeMutantsTest {
                         "undelivered.clear();"),
                 new SourceMutant(
                         "a cancelled waiter keeps its place",
-                        RecipeChaos.NO_IDLE_WORKER,
+                        RecipeChaos.NOTHING_LEFT,
                         CLIENT + "recipe/lock/Acquisition",
                         "OwnZnodes.inBackground(left.attempt.release());",
                         ""));
