@@ -36,7 +36,7 @@ class ReadmeExamplesTest {
 
         // Lock: if the lock is lost, the work is cancelled, and the fence rejects its writes.
         Mono<Void> update = DistributedLock.of("/locks/config")
-                .using(client, fence -> fence.run(multi -> multi.put("/config/limit", 0)))
+                .withLock(client, fence -> fence.run(multi -> multi.put("/config/limit", 0)))
                 .then();
 
         // Undo: put the subtree back as it was, including any deleted znodes.
