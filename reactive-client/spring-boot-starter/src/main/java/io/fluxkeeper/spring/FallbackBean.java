@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,6 +20,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportSelector;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.core.type.MethodMetadata;
@@ -30,7 +30,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Places a bean that yields to those of other libraries, and that their {@code @ConditionalOnBean} must see. No fixed order does both.
- * So the bean is defined before all others, unless another configuration declares one of its type; it is then defined after all others,
+ * So the bean is defined before all others, unless another configuration may declare one of its type; it is then defined after all others,
  * if it is still missing. Not part of the API.
  *
  * @hidden
@@ -76,8 +76,10 @@ public final class FallbackBean implements Condition {
             String name = waiting.remove();
             AnnotationMetadata configuration = seen.add(name) ? read(readers, name) : null;
             if (configuration != null) {
-                if (configuration.getAnnotatedMethods(Bean.class.getName()).stream()
-                        .anyMatch(bean -> returns(bean, type, context.getClassLoader()))) {
+                if (isUnknownSelector(name, context.getClassLoader())
+                        || configuration.getAnnotatedMethods(Bean.class.getName()).stream()
+                                .anyMatch(
+                                        bean -> isSubtype(bean.getReturnTypeName(), type, context.getClassLoader()))) {
                     return false;
                 }
                 waiting.addAll(partsOf(configuration));
@@ -94,22 +96,25 @@ public final class FallbackBean implements Condition {
         }
     }
 
-    private static boolean returns(MethodMetadata bean, Class<?> type, @Nullable ClassLoader loader) {
+    /** What another library's selector imports cannot be seen from here, so it may declare the bean. */
+    private static boolean isUnknownSelector(String name, @Nullable ClassLoader loader) {
+        return !name.startsWith("org.springframework.") && isSubtype(name, ImportSelector.class, loader);
+    }
+
+    private static boolean isSubtype(String name, Class<?> type, @Nullable ClassLoader loader) {
         try {
-            return type.isAssignableFrom(ClassUtils.forName(bean.getReturnTypeName(), loader));
+            return type.isAssignableFrom(ClassUtils.forName(name, loader));
         } catch (ClassNotFoundException | LinkageError notOnTheClassPath) {
             return false;
         }
     }
 
     private static List<String> partsOf(AnnotationMetadata configuration) {
-        Map<String, @Nullable Object> imports = configuration.getAnnotationAttributes(Import.class.getName(), true);
         return Stream.of(
                         Stream.of(configuration.getMemberClassNames()),
                         Stream.ofNullable(configuration.getSuperClassName()),
-                        imports != null && imports.get("value") instanceof String[] names
-                                ? Stream.of(names)
-                                : Stream.<String>empty())
+                        configuration.getAnnotations().stream(Import.class)
+                                .flatMap(imports -> Stream.of(imports.getStringArray("value"))))
                 .flatMap(names -> names)
                 .toList();
     }

@@ -25,6 +25,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportSelector;
+import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -92,6 +95,25 @@ class OtherLibrariesTest {
     @Test
     void librariesThatNeedALockBeanSeeThoseOfTheStarter() {
         assertThat(stage.start(WithConsumer.class).containsBean("lockedJob")).isTrue();
+    }
+
+    static class Selector implements ImportSelector {
+        @Override
+        public String[] selectImports(AnnotationMetadata importing) {
+            return new String[] {Library.class.getName()};
+        }
+    }
+
+    @Import(Selector.class)
+    static class SelectingLibrary {}
+
+    @ImportAutoConfiguration(SelectingLibrary.class)
+    static class WithSelectingLibrary {}
+
+    @Test
+    void aLockBeanThatALibrarysSelectorImportsTakesPrecedence() {
+        assertThat(stage.start(WithSelectingLibrary.class).getBeanNamesForType(LockRegistry.class))
+                .containsExactly("libraryRegistry");
     }
 
     static class DisabledLibrary {
