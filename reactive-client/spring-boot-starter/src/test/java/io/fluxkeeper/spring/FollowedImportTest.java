@@ -11,6 +11,8 @@ import io.fluxkeeper.spring.config.LiveProperties;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,12 +23,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.convert.converter.Converter;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 import reactor.core.publisher.Flux;
@@ -85,16 +89,86 @@ class FollowedImportTest {
         put("/typed/app/retry", retry);
         put("/typed/app/weights", written.weights());
         put("/typed/app/templates/mail", written.templates().get("mail"));
-        put("/whole", Map.of("app", Map.of("greeting", "hello")));
+        put("/whole", Map.of("app", Map.of("timeout", written.timeout())));
 
         ApplicationContext application = stage.start(TypedApplication.class, "spring.config.import=fluxkeeper:/typed");
 
         assertThat(application.getBean(Typed.class)).isEqualTo(written);
         assertThat(application.getEnvironment().getProperty("app.hosts")).isEqualTo("[\"a,b\",\"c\"]");
-        assertThat(stage.start("spring.config.import=fluxkeeper:/whole")
-                        .getEnvironment()
-                        .getProperty("app.greeting"))
-                .isEqualTo("hello");
+        assertThat(stage.start(TypedApplication.class, "spring.config.import=fluxkeeper:/whole")
+                        .getBean(Typed.class)
+                        .timeout())
+                .isEqualTo(written.timeout());
+    }
+
+    public record Banner(String text) {}
+
+    record Key(String id, int bits) {}
+
+    record Endpoint(String host, int port, int weight) {}
+
+    @ConfigurationProperties(prefix = "mixed", ignoreUnknownFields = false)
+    static class Mixed {
+        private final List<Duration> pauses = new ArrayList<>();
+        private final Map<String, String> templates = new HashMap<>();
+        private final Map<String, Banner> banners = new HashMap<>();
+        private final List<Endpoint> endpoints = new ArrayList<>();
+
+        public List<Duration> getPauses() {
+            return pauses;
+        }
+
+        public Map<String, String> getTemplates() {
+            return templates;
+        }
+
+        public Map<String, Banner> getBanners() {
+            return banners;
+        }
+
+        public List<Endpoint> getEndpoints() {
+            return endpoints;
+        }
+    }
+
+    @ConfigurationProperties("layered")
+    record Layered(Endpoint endpoint, Key converted) {}
+
+    @ConfigurationProperties("described")
+    record Described(Map<String, Boolean> flags) {}
+
+    @EnableConfigurationProperties({Mixed.class, Layered.class, Described.class})
+    static class MixedApplication {
+        @Bean
+        @ConfigurationPropertiesBinding
+        static Converter<String, Key> keyConverter() {
+            return text -> new Key("converted", 8);
+        }
+    }
+
+    @Test
+    void jsonIsTakenApartOnlyForATypeThatHasParts() {
+        put("/mixed/mixed/pauses", List.of(Duration.ofSeconds(2)));
+        put("/mixed/mixed/templates/mail", "{\"to\":\"ann\"}");
+        put("/mixed/mixed/templates/mail.fr", "bonjour");
+        put("/mixed/mixed/banners/top", new Banner("hi"));
+        put("/mixed/mixed/endpoints", List.of());
+        put("/mixed/layered/endpoint", new Endpoint("a", 1, 2));
+        put("/mixed/layered/converted", Map.of("id", "b"));
+        put("/mixed/described/flags", Map.of("owner", "team-a"));
+        put("/mixed/described/flags/beta", true);
+
+        ApplicationContext application = stage.start(
+                MixedApplication.class, "spring.config.import=fluxkeeper:/mixed", "layered.endpoint.port=9");
+
+        Mixed mixed = application.getBean(Mixed.class);
+        assertThat(mixed.getPauses()).containsExactly(Duration.ofSeconds(2));
+        assertThat(mixed.getTemplates()).isEqualTo(Map.of("mail", "{\"to\":\"ann\"}", "mail.fr", "bonjour"));
+        assertThat(mixed.getBanners()).isEqualTo(Map.of("top", new Banner("hi")));
+        assertThat(mixed.getEndpoints()).isEmpty();
+        assertThat(application.getBean(Described.class).flags()).isEqualTo(Map.of("beta", true));
+        assertThat(application.getBean(Layered.class))
+                .isEqualTo(new Layered(new Endpoint("a", 9, 2), new Key("converted", 8)));
     }
 
     @ConfigurationProperties("pool")
@@ -135,9 +209,9 @@ class FollowedImportTest {
     @Test
     void springCloudWritesNoInvalidValueIntoLiveProperties() {
         put("/cloud/pool/size", 4);
-        List<Integer> sizes = stage.start(CloudApplication.class, "spring.config.import=fluxkeeper:/cloud")
-                .getBean(CloudApplication.class)
-                .sizes;
+        ApplicationContext application = stage.start(CloudApplication.class, "spring.config.import=fluxkeeper:/cloud");
+        List<Integer> sizes = application.getBean(CloudApplication.class).sizes;
+        assertThat(application.getBean(CloudApplication.class).pool.get()).isSameAs(application.getBean(Pool.class));
 
         for (int size : List.of(-5, 6, -7)) {
             int changes = sizes.size();
@@ -183,10 +257,11 @@ class FollowedImportTest {
     void livePropertiesForATestFollowTheGivenChanges() {
         Sinks.Many<String> changes = Sinks.many().unicast().onBackpressureBuffer();
         LiveProperties<String> properties = LiveProperties.of("first", changes.asFlux());
-        Flux<String> values = properties.values().take(2).cache();
+        Flux<String> values = properties.values().cache();
         values.subscribe();
 
         changes.tryEmitNext("second").orThrow();
+        changes.tryEmitComplete().orThrow();
 
         assertThat(properties.get()).isEqualTo("second");
         assertThat(values.collectList().block(PATIENCE)).containsExactly("first", "second");

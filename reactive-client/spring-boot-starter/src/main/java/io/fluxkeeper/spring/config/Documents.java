@@ -2,9 +2,6 @@ package io.fluxkeeper.spring.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fluxkeeper.core.znode.Json;
-import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.SetupException;
 import io.fluxkeeper.spring.config.ImportProperties.Format;
@@ -43,11 +40,8 @@ final class Documents {
         return name.endsWith(".properties") ? Format.PROPERTIES : null;
     }
 
-    /** Guesses the document's format from its first key-value line; null if there is no such line. A JSON object is YAML. */
+    /** Guesses the document's format from its first key-value line; null if there is no such line. */
     static @Nullable Format formatOfText(String text) {
-        if (Json.parse(ZnodeData.text(text)) instanceof ObjectNode) {
-            return Format.YAML;
-        }
         Matcher entry = ENTRY.matcher(text);
         if (!entry.find()) {
             return null;

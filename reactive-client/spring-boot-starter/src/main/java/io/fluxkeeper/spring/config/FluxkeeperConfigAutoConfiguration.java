@@ -9,6 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -17,6 +18,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 
 /** Refreshes imported configuration. With Fluxkeeper disabled, {@link LiveProperties} keep their local values. */
 @AutoConfiguration
@@ -24,8 +26,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public final class FluxkeeperConfigAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ConfigurationPropertiesBindHandlerAdvisor fluxkeeperEmptyZnodeAdvisor() {
-        return ZnodeBindHandler::new;
+    static ConfigurationPropertiesBindHandlerAdvisor fluxkeeperEmptyZnodeAdvisor(Environment environment) {
+        return parent -> new ZnodeBindHandler(parent, new PropertySourcesPlaceholdersResolver(environment));
     }
 
     @Bean

@@ -123,6 +123,9 @@ final class ImportFollower implements SmartLifecycle {
 
     private synchronized void apply(ZnodePropertySource next) {
         Set<String> keys = next.changedSince(Objects.requireNonNull(latest.put(next.getName(), next)));
+        if (!keys.isEmpty()) {
+            context.getBeanProvider(CloudRefresh.class).ifAvailable(cloud -> rebinder.detachFromBeans());
+        }
         install(next);
         if (keys.isEmpty()) {
             return;

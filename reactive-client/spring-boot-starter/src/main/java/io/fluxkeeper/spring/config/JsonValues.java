@@ -3,35 +3,47 @@ package io.fluxkeeper.spring.config;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fluxkeeper.core.znode.Json;
+import io.fluxkeeper.core.znode.ZnodeData;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Converts the text of a znode to properties, so that the JSON that the client stores for a typed value means the same to Spring. */
+/** Converts the JSON that the client stores for a typed value to the form that Spring binds. */
 final class JsonValues {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final Pattern START = Pattern.compile("\\s*+[\"\\[{]");
     private static final Pattern PLAIN_KEY = Pattern.compile("[\\w-]++");
 
     private JsonValues() {}
 
-    /**
-     * A JSON string stands for its content, and any other text for itself. The parts of a JSON object or array become further
-     * properties, as in a YAML document.
-     */
-    static Map<String, Object> propertiesOf(String name, String text) {
-        Map<String, Object> properties = new LinkedHashMap<>(Map.of(name, text));
-        if (!START.matcher(text).lookingAt()) {
-            return properties;
-        }
-        try (JsonParser parser = JSON.createParser(text)) {
+    /** A JSON string stands for its content, and any other text for itself. */
+    static String unquoted(String text) {
+        JsonNode json = text.startsWith("\"") ? Json.parse(ZnodeData.text(text)) : null;
+        return json == null ? text : json.asText();
+    }
+
+    static boolean isObject(String text) {
+        JsonNode json = text.stripLeading().startsWith("{") ? Json.parse(ZnodeData.text(text)) : null;
+        return json != null;
+    }
+
+    static boolean isArray(String text) {
+        JsonNode json = text.stripLeading().startsWith("[") ? Json.parse(ZnodeData.text(text)) : null;
+        return json != null;
+    }
+
+    /** Returns the parts of valid JSON as properties below the name, as a YAML document would define them. */
+    static Map<String, Object> partsOf(String name, String json) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        try (JsonParser parser = JSON.createParser(json)) {
             parser.nextToken();
             add(name, parser, properties);
-            return parser.nextToken() == null ? properties : Map.of(name, text);
-        } catch (IOException notJson) {
-            return Map.of(name, text);
+        } catch (IOException invalid) {
+            throw new IllegalArgumentException(name + " is not valid JSON: " + invalid.getMessage(), invalid);
         }
+        return properties;
     }
 
     /** Copies the text of numbers, because the version {@code 1.10} must not become {@code 1.1}. */
@@ -40,10 +52,7 @@ final class JsonValues {
             case START_OBJECT -> {
                 for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
                     if (parser.nextToken() != JsonToken.VALUE_NULL) {
-                        add(
-                                name + (PLAIN_KEY.matcher(key).matches() ? "." + key : "[" + key + "]"),
-                                parser,
-                                properties);
+                        add(child(name, key), parser, properties);
                     }
                 }
             }
@@ -53,11 +62,19 @@ final class JsonValues {
                     add(name + "[" + index++ + "]", parser, properties);
                 }
                 if (index == 0) {
-                    properties.putIfAbsent(name, "");
+                    properties.put(name, "");
                 }
             }
             case VALUE_NULL -> properties.put(name, "");
             default -> properties.put(name, parser.getText());
         }
+    }
+
+    /** A key of the imported znode's own object may be a whole property name. */
+    private static String child(String name, String key) {
+        if (name.isEmpty()) {
+            return key;
+        }
+        return name + (PLAIN_KEY.matcher(key).matches() ? "." + key : "[" + key + "]");
     }
 }

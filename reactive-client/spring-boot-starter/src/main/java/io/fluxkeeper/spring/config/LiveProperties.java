@@ -37,7 +37,10 @@ public final class LiveProperties<T> implements Supplier<T> {
     public static <T> LiveProperties<T> of(T first, Publisher<? extends T> changes) {
         LiveProperties<T> properties = of(first);
         Flux.from(changes)
-                .subscribe(properties::set, failed -> LOG.error("The changes of LiveProperties have failed", failed));
+                .subscribe(
+                        properties::set,
+                        failed -> LOG.error("The changes of LiveProperties have failed", failed),
+                        properties::end);
         return properties;
     }
 

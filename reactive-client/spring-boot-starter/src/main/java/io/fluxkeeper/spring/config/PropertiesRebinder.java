@@ -39,25 +39,17 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         }
         T first = context.getBean(names[0], type);
         Supplier<?> binding = bindingOf(names[0], type);
-        LiveProperties<?> created = new LiveProperties<>(first, () -> type.cast(binding.get()));
-        LiveProperties<?> properties = Objects.requireNonNullElse(live.putIfAbsent(type, created), created);
-        // A lazy bean may request the properties after they have changed. And Spring Cloud writes changes into a bean
-        // with
-        // setters before it validates them, so that bean must not be shared.
-        if (properties == created && (changedSinceStart || !isValueObject(names[0]))) {
+        LiveProperties<?> properties =
+                live.computeIfAbsent(type, key -> new LiveProperties<>(first, () -> type.cast(binding.get())));
+        if (changedSinceStart) { // a lazy bean may request the properties after they have changed
             properties.rebind();
         }
         return properties;
     }
 
-    private boolean isValueObject(String name) {
-        return context.getBeanFactory().getBeanDefinition(name).getAttribute(BindMethod.class.getName())
-                == BindMethod.VALUE_OBJECT;
-    }
-
     private Supplier<?> bindingOf(String name, Class<?> type) {
-        if (isValueObject(name)
-                && context.getBeanFactory().getBeanDefinition(name) instanceof AbstractBeanDefinition definition) {
+        if (context.getBeanFactory().getBeanDefinition(name) instanceof AbstractBeanDefinition definition
+                && definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT) {
             return Objects.requireNonNull(definition.getInstanceSupplier());
         }
         if (!AnnotatedElementUtils.hasAnnotation(type, ConfigurationProperties.class)) {
@@ -66,6 +58,13 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
                     "Put @ConfigurationProperties on a class or record of your own.");
         }
         return () -> context.getBeanFactory().createBean(type);
+    }
+
+    /** Replaces each object that is still the application's bean, into which Spring Cloud writes changes before it validates them. */
+    void detachFromBeans() {
+        if (!changedSinceStart) {
+            rebind();
+        }
     }
 
     void rebind() {

@@ -45,7 +45,9 @@ final class PropertyLayout {
                 Documents.parse(znode, text, format, imported.activeProfiles)
                         .forEach(document -> override(properties, document));
             } else if (!name.isEmpty()) {
-                values.putAll(JsonValues.propertiesOf(name.replace('/', '.'), withoutLineEnd(text)));
+                values.put(name.replace('/', '.'), JsonValues.unquoted(withoutLineEnd(text)));
+            } else if (JsonValues.isObject(text)) {
+                override(properties, JsonValues.partsOf("", text));
             } else if (!text.isBlank()) {
                 LOG.warn("Ignoring the data of {}, which is neither a YAML nor a properties document", znode);
             }
@@ -56,9 +58,13 @@ final class PropertyLayout {
 
     /** Whether the imported znode held a document, and now has other text than comments that would be ignored. */
     static boolean isNoLongerADocument(ImportedPath imported, String before, String now) {
-        return formatOfTop(imported, withoutMark(before)) != null
-                && formatOfTop(imported, withoutMark(now)) == null
+        return isDocument(imported, withoutMark(before))
+                && !isDocument(imported, withoutMark(now))
                 && CONTENT.matcher(now).find();
+    }
+
+    private static boolean isDocument(ImportedPath imported, String text) {
+        return formatOfTop(imported, text) != null || JsonValues.isObject(text);
     }
 
     private static String withoutMark(String data) {

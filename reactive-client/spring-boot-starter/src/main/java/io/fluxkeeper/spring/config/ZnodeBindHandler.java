@@ -1,119 +1,161 @@
 package io.fluxkeeper.spring.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.support.TypedCodec;
-import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodeData;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.core.ResolvableType;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.core.convert.ConverterNotFoundException;
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Binds imported znodes as the client reads them, where Spring would not. A znode with JSON is imported both as text and as its
- * {@linkplain JsonValues parts}, and the type that is bound decides which of the two counts.
+ * Binds what the client's typed calls have stored. A znode with a JSON object or array is imported as text. If an object, a map or a
+ * list is bound to it, the parts of the JSON take the text's place, with the import's precedence.
  */
 final class ZnodeBindHandler extends AbstractBindHandler {
-    /** The znodes with JSON that were bound as text. Their parts must not become further entries of the same map. */
-    private final Set<ConfigurationPropertyName> boundAsText = new HashSet<>();
+    private record Bound(Bindable<?> target, Object value) {}
 
-    ZnodeBindHandler(BindHandler parent) {
+    private final PlaceholdersResolver placeholders;
+
+    /** The values that were bound from their parts. Spring accepts a handler's own value only after it has bound the text. */
+    private final Map<ConfigurationPropertyName, Bound> fromParts = new HashMap<>();
+
+    ZnodeBindHandler(BindHandler parent, PlaceholdersResolver placeholders) {
         super(parent);
+        this.placeholders = placeholders;
     }
 
     @Override
+    @SuppressWarnings("unchecked") // onSuccess returns an object of the target's type
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
-        return boundAsText.stream().anyMatch(text -> text.isAncestorOf(name))
-                ? null
-                : super.onStart(name, target, context);
+        Bindable<T> wanted = super.onStart(name, target, context);
+        Object value = wanted == null ? null : bindParts(name, wanted, context);
+        if (wanted == null || value == null) {
+            return wanted;
+        }
+        fromParts.put(name, new Bound(wanted, value));
+        return (Bindable<T>) Bindable.of(Object.class);
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the elements are bound with the collection's type
     public @Nullable Object onSuccess(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-        String text = importedText(name, context);
-        List<@Nullable Object> elements = elements(name, target, context, text);
-        if (elements != null && result instanceof Collection<?> splitAtCommas) {
-            splitAtCommas.clear(); // it may be the bean's own collection, which has no setter
-            ((Collection<@Nullable Object>) splitAtCommas).addAll(elements);
-        } else if (elements != null) {
-            return super.onSuccess(name, target, context, elements);
-        } else if (text != null
-                && result instanceof CharSequence
-                && JsonValues.propertiesOf("", text).size() > 1) {
-            boundAsText.add(name);
-        }
-        return super.onSuccess(name, target, context, result);
+        Bound bound = fromParts.getOrDefault(name, new Bound(target, result));
+        return super.onSuccess(name, bound.target(), context, bound.value());
+    }
+
+    @Override
+    public void onFinish(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
+            throws Exception {
+        Bound bound = fromParts.remove(name);
+        super.onFinish(name, bound == null ? target : bound.target(), context, result);
     }
 
     @Override
     public @Nullable Object onFailure(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
-        String text = importedText(name, context);
-        if (text == null) {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        if (property == null || !property.getName().equals(name) || !isImport(property.getSource())) {
             return super.onFailure(name, target, context, error);
         }
+        String text = property.getValue().toString();
         if (error instanceof ConverterNotFoundException && (text.isEmpty() || text.equals("{}"))) {
             return null; // a map or nested object that has no entries yet
         }
-        Object value = target.getType().toClass().getPackageName().equals("java.time")
-                ? timeOf(text, target)
-                : elements(name, target, context, text);
-        return value == null ? super.onFailure(name, target, context, error) : value;
+        Object time = timeOf(text, target.getType().toClass());
+        return time == null ? super.onFailure(name, target, context, error) : time;
     }
 
-    /** Null unless the property that was bound last has this name, and comes from an import. */
-    private static @Nullable String importedText(ConfigurationPropertyName name, BindContext context) {
-        ConfigurationProperty property = context.getConfigurationProperty();
-        return property != null
-                        && property.getName().equals(name)
-                        && property.getSource() != null
-                        && property.getSource().getUnderlyingSource() instanceof PropertySource<?> source
-                        && source.getName().startsWith(ImportedPath.SCHEME)
-                ? property.getValue().toString()
-                : null;
+    private static boolean isImport(@Nullable ConfigurationPropertySource source) {
+        return source != null
+                && source.getUnderlyingSource() instanceof PropertySource<?> properties
+                && properties.getName().startsWith(ImportedPath.SCHEME);
     }
 
-    /** Binds the parts of a JSON array, whose text Spring would split at its commas. Null for any other text or target. */
-    private static @Nullable List<@Nullable Object> elements(
-            ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable String text) {
-        ResolvableType type = target.getType();
-        if (text == null || !type.isArray() && !Collection.class.isAssignableFrom(type.toClass())) {
-            return null;
+    /** Null unless the value comes from a znode without children whose JSON has parts for this target. */
+    private @Nullable Object bindParts(ConfigurationPropertyName name, Bindable<?> target, BindContext context) {
+        List<ConfigurationPropertySource> sources = new ArrayList<>();
+        context.getSources().forEach(sources::add);
+        for (int i = 0; i < sources.size() && !name.isEmpty(); i++) {
+            ConfigurationPropertySource source = sources.get(i);
+            ConfigurationProperty property = source.getConfigurationProperty(name);
+            if (property == null) {
+                continue;
+            }
+            String text = property.getValue().toString();
+            if (!isImport(source)
+                    || !takesParts(name, target, context, text)
+                    || source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
+                return null;
+            }
+            Map<String, Object> parts = JsonValues.partsOf(name.toString(), text);
+            sources.replaceAll(other -> other.filter(part -> !part.equals(name))); // the texts that this one overrides
+            sources.set(
+                    i,
+                    Objects.requireNonNull(ConfigurationPropertySource.from(
+                            new MapPropertySource(ImportedPath.SCHEME + name, parts))));
+            return new Binder(sources, placeholders)
+                    .bind(name, target, new ZnodeBindHandler(DEFAULT, placeholders))
+                    .orElse(null);
         }
-        JsonNode json = Json.parse(ZnodeData.text(text));
-        if (json == null || !json.isArray()) {
-            return null;
+        return null;
+    }
+
+    private static boolean takesParts(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, String text) {
+        Class<?> type = target.getType().toClass();
+        if (type.isArray() || Collection.class.isAssignableFrom(type)) {
+            return JsonValues.isArray(text);
         }
-        ResolvableType element =
-                type.isArray() ? type.getComponentType() : type.asCollection().getGeneric();
-        List<@Nullable Object> elements = new ArrayList<>();
-        for (int index = 0; index < json.size(); index++) {
-            elements.add(context.getBinder()
-                    .bind(name.append("[" + index + "]"), Bindable.of(element), new ZnodeBindHandler(DEFAULT))
-                    .orElse(null));
+        return !type.isAssignableFrom(String.class)
+                && JsonValues.isObject(text)
+                && (Map.class.isAssignableFrom(type) || !hasOwnConverter(name, target, context));
+    }
+
+    /** Spring also converts text by any constructor that takes one string, which does not mean that it takes JSON. */
+    private static boolean hasOwnConverter(ConfigurationPropertyName name, Bindable<?> target, BindContext context) {
+        BindHandler withoutChildren = new BindHandler() {
+            @Override
+            public <T> @Nullable Bindable<T> onStart(
+                    ConfigurationPropertyName child, Bindable<T> part, BindContext probe) {
+                return child.equals(name) ? part : null;
+            }
+        };
+        try {
+            return !DefaultConversionService.getSharedInstance()
+                            .canConvert(String.class, target.getType().toClass())
+                    && context.getBinder().bind(name, target, withoutChildren).isBound();
+        } catch (BindException failed) {
+            return !(failed.getCause() instanceof ConverterNotFoundException);
         }
-        return elements;
     }
 
     /** The default codec writes times as numbers of seconds. Only its exact form counts, so that a typing error stays one. */
-    private static @Nullable Object timeOf(String text, Bindable<?> target) {
-        TypedCodec<Object> codec =
-                new TypedCodec<>(Codec.json(), target.getType().getType());
+    private static @Nullable Object timeOf(String text, Class<?> type) {
+        if (!type.getPackageName().equals("java.time")) {
+            return null;
+        }
+        TypedCodec<Object> codec = new TypedCodec<>(Codec.json(), type);
         byte[] data = ZnodeData.text(text);
         try {
             Object value = codec.read(data);
