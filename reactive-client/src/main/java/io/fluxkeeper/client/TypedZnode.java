@@ -117,7 +117,8 @@ public final class TypedZnode<T> {
 
     /**
      * Streams the current value, and then every different one in order. An empty {@code Optional} means that the znode does not exist.
-     * A slow subscriber misses nothing, unless it falls behind the service's change log; it then continues with the current value.
+     * A slow subscriber misses nothing, unless it falls behind the service's change log, or requests nothing for the peer's
+     * {@code subscriberStallTime}. It then continues with the current state.
      *
      * <p>The stream fails if the data is invalid at the start, or if the client may not read the znode. Later invalid data is
      * {@linkplain #whenInvalid reported} and skipped.

@@ -3,7 +3,6 @@ package io.fluxkeeper.client.support;
 import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.core.znode.ZnodeData;
 import java.io.IOException;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
@@ -38,28 +37,6 @@ public record TypedCodec<T>(Codec codec, Type type) {
 
     /** Returns the codec for lists of this type. */
     public TypedCodec<List<T>> list() {
-        return new TypedCodec<>(codec, new ListType(type));
-    }
-
-    private record ListType(Type element) implements ParameterizedType {
-        @Override
-        public Type[] getActualTypeArguments() {
-            return new Type[] {element};
-        }
-
-        @Override
-        public Type getRawType() {
-            return List.class;
-        }
-
-        @Override
-        public @Nullable Type getOwnerType() {
-            return null;
-        }
-
-        @Override
-        public String getTypeName() {
-            return "java.util.List<" + element.getTypeName() + ">";
-        }
+        return new TypedCodec<>(codec, new GenericType(List.class, List.of(type)));
     }
 }

@@ -1,7 +1,9 @@
 package io.fluxkeeper.client.recipe.config;
 
+import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -43,25 +45,22 @@ final class MapEntries<T> {
         return value;
     }
 
-    /** Tries each entry in a subtree that has no other. */
     private SortedMap<ZnodePath, byte[]> withValidEntries(SortedMap<ZnodePath, byte[]> znodes) {
-        var entries = SubtreeJson.mapEntries(codec.path(), znodes, codec.codec().type());
-        SortedMap<ZnodePath, byte[]> base = new TreeMap<>(znodes);
-        entries.forEach(entry -> subtree(znodes, entry).keySet().forEach(base::remove));
-        codec.readTree(base);
-        SortedMap<ZnodePath, byte[]> valid = new TreeMap<>(base);
-        for (ZnodePath entry : entries) {
-            SortedMap<ZnodePath, byte[]> alone = subtree(znodes, entry);
-            alone.putAll(base);
+        SortedMap<ZnodePath, byte[]> valid = new TreeMap<>(znodes);
+        SubtreeJson.forEachMapEntry(codec.path(), znodes, codec.codec().type(), (entry, type) -> {
+            SortedMap<ZnodePath, byte[]> own = subtree(znodes, entry);
             try {
-                codec.readTree(alone);
-                valid.putAll(alone);
+                new SettingCodec<>(entry, new TypedCodec<>(codec.codec().codec(), type)).readTree(own);
             } catch (InvalidSettingException invalid) {
                 onInvalid.accept(new InvalidSettingException(
-                        codec.path().value(), "has an invalid entry " + entry + ": " + invalid.getMessage(), invalid));
+                        codec.path().value(), "has an invalid entry: " + invalid.getMessage(), invalid));
+                own.keySet().forEach(valid::remove);
                 valid.putAll(subtree(lastValid, entry));
+                valid.put(
+                        Objects.requireNonNull(entry.parent()),
+                        new byte[0]); // a map's own data would count once it has no entry
             }
-        }
+        });
         return valid;
     }
 

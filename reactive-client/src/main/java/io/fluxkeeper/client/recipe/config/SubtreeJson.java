@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.fluxkeeper.client.support.GenericType;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -31,17 +33,34 @@ final class SubtreeJson {
         return ZnodeData.text(node(top, znodes, TYPES.constructType(type)));
     }
 
-    /** The znodes that become entries of a map, without those inside another entry. */
-    static List<ZnodePath> mapEntries(ZnodePath top, SortedMap<ZnodePath, byte[]> znodes, Type type) {
+    /** Visits the znodes that become entries of a map, with their types. If an entry is a map, its entries take its place. */
+    static void forEachMapEntry(
+            ZnodePath top, SortedMap<ZnodePath, byte[]> znodes, Type type, BiConsumer<ZnodePath, Type> action) {
         JavaType mapped = TYPES.constructType(type);
         List<ZnodePath> children = childrenOf(top, znodes);
-        if (mapped.isMapLikeType() || children.isEmpty()) {
-            return children;
+        if (children.isEmpty()) {
+            return;
         }
         Function<String, JavaType> fieldTypes = fieldTypes(mapped);
-        return children.stream()
-                .flatMap(child -> mapEntries(child, znodes, fieldTypes.apply(child.name())).stream())
-                .toList();
+        for (ZnodePath child : children) {
+            JavaType field = fieldTypes.apply(child.name());
+            if (!mapped.isMapLikeType()
+                    || field.isMapLikeType() && !childrenOf(child, znodes).isEmpty()) {
+                forEachMapEntry(child, znodes, field, action);
+            } else {
+                action.accept(child, reflected(field));
+            }
+        }
+    }
+
+    /** A codec need not know Jackson 2's types. */
+    private static Type reflected(JavaType type) {
+        List<JavaType> arguments = type.getBindings().getTypeParameters();
+        return arguments.isEmpty() || type.isArrayType()
+                ? type.getRawClass()
+                : new GenericType(
+                        type.getRawClass(),
+                        arguments.stream().map(SubtreeJson::reflected).toList());
     }
 
     private static List<ZnodePath> childrenOf(ZnodePath path, SortedMap<ZnodePath, byte[]> znodes) {

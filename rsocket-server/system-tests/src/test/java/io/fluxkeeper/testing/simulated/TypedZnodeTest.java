@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -184,12 +185,22 @@ class TypedZnodeTest {
 
     @Test
     void anInvalidEntryOfASettingsMapStopsNoOther() {
-        record Application(Map<String, Boolean> flags) {}
+        record Application(Map<String, Boolean> flags) {
+            Application {
+                Objects.requireNonNull(flags.get("kill"), "there must be a kill switch");
+            }
+        }
         withClient((ensemble, client) -> {
             List<String> invalid = new ArrayList<>();
             List<Map<String, Boolean>> maps = new ArrayList<>();
             List<Application> nested = new ArrayList<>();
-            ensemble.await(client.at("/app/flags").put(""));
+            List<Map<String, Map<String, Boolean>>> groups = new ArrayList<>();
+            ensemble.await(client.at("/app/flags")
+                    .put("owned by team A")
+                    .then(client.at("/app/flags/kill").put(false)));
+            Setting.of("/app", new TypeReference<Map<String, Map<String, Boolean>>>() {})
+                    .treeValues(client)
+                    .subscribe(groups::add);
             Setting.of("/app/flags", new TypeReference<Map<String, Boolean>>() {})
                     .whenInvalid(why -> invalid.add(why.getMessage()))
                     .treeValues(client)
@@ -200,7 +211,9 @@ class TypedZnodeTest {
             changeFlags(ensemble, client);
 
             Map<String, Boolean> killed = Map.of("beta", true, "kill", true);
-            ensemble.runUntil(() -> maps.contains(killed) && nested.contains(new Application(killed)));
+            ensemble.runUntil(() -> maps.contains(killed)
+                    && nested.contains(new Application(killed))
+                    && groups.contains(Map.of("flags", killed)));
             assertThat(invalid)
                     .anyMatch(why -> why.contains("/app/flags/new"))
                     .anyMatch(why -> why.contains("/app/flags/beta"));
