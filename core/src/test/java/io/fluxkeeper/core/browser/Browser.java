@@ -30,7 +30,8 @@ public final class Browser implements AutoCloseable {
     private static final String DRIVER = "chromedriver";
     private static final List<String> ARGS =
             List.of("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage");
-    private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)");
+    private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)|port not available");
+    private static final int STARTS_MAX = 5;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -53,16 +54,28 @@ public final class Browser implements AutoCloseable {
 
     /** @param directory receives the driver's output */
     public static Browser start(Path directory) throws IOException, InterruptedException {
+        return start(directory, STARTS_MAX);
+    }
+
+    /** The driver takes a free IPv6 port, and exits if a connection happens to use the IPv4 port with that number. */
+    private static Browser start(Path directory, int startsLeft) throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, DRIVER, "");
         ChildProcess driver =
                 Launcher.command(DRIVER, "--port=0").outputTo(output).start();
         try {
             Matcher port = await().atMost(PATIENCE).until(() -> PORT.matcher(driver.output()), Matcher::find);
-            return new Browser(driver, Integer.parseInt(port.group(1)));
+            if (port.group(1) != null) {
+                return new Browser(driver, Integer.parseInt(port.group(1)));
+            }
         } catch (Throwable failed) {
             driver.close();
             throw failed;
         }
+        driver.close();
+        if (startsLeft == 1) {
+            throw new IOException(DRIVER + " has found no free port in " + STARTS_MAX + " starts");
+        }
+        return start(directory, startsLeft - 1);
     }
 
     public void open(URI page) throws IOException, InterruptedException {
