@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.config;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,7 +47,7 @@ final class MapEntries<T> {
     }
 
     private SortedMap<ZnodePath, byte[]> withValidEntries(SortedMap<ZnodePath, byte[]> znodes) {
-        SortedMap<ZnodePath, byte[]> valid = new TreeMap<>(znodes);
+        NavigableMap<ZnodePath, byte[]> valid = new TreeMap<>(znodes);
         SubtreeJson.forEachMapEntry(codec.path(), znodes, codec.codec().type(), (entry, type) -> {
             SortedMap<ZnodePath, byte[]> own = subtree(znodes, entry);
             try {
@@ -56,16 +57,15 @@ final class MapEntries<T> {
                         codec.path().value(), "has an invalid entry: " + invalid.getMessage(), invalid));
                 own.keySet().forEach(valid::remove);
                 valid.putAll(subtree(lastValid, entry));
-                valid.put(
-                        Objects.requireNonNull(entry.parent()),
-                        new byte[0]); // a map's own data would count once it has no entry
+                // A map's own data would count once it has no entry.
+                valid.put(Objects.requireNonNull(entry.parent()), new byte[0]);
             }
         });
         return valid;
     }
 
     private static SortedMap<ZnodePath, byte[]> subtree(SortedMap<ZnodePath, byte[]> znodes, ZnodePath top) {
-        SortedMap<ZnodePath, byte[]> below = new TreeMap<>();
+        NavigableMap<ZnodePath, byte[]> below = new TreeMap<>();
         znodes.tailMap(top).entrySet().stream()
                 .takeWhile(znode -> top.contains(znode.getKey()))
                 .forEach(znode -> below.put(znode.getKey(), znode.getValue()));
