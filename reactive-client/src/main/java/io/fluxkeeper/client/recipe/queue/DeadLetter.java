@@ -56,7 +56,7 @@ public final class DeadLetter<T> implements WithData {
 
     /**
      * Puts the element back with a fresh attempt count, behind the others of its priority. Emits false if it has already been retried
-     * or discarded.
+     * or discarded. If a quota has no room for it, the reasons of dead letters are deleted until it has.
      */
     public Mono<Boolean> retry() {
         return letters.requeue(element);

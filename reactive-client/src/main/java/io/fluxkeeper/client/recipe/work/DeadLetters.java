@@ -67,12 +67,27 @@ public record DeadLetters(FluxkeeperClient client, QueueLayout queue) {
 
     /** Appends a dead letter to the elements of its priority with a fresh attempt count, and emits whether it still existed. */
     public Mono<Boolean> requeue(FailedElement element) {
+        return moveBack(element)
+                .onErrorResume(
+                        QuotaWait::isExceeded,
+                        full -> names().flatMapIterable(names -> names)
+                                .map(this::reasonOf)
+                                .buffer(REQUESTS_AT_ONCE) // the other dead letters stay, so they keep as many reasons
+                                // as possible
+                                .concatMap(reasons -> deleteEach(reasons)
+                                        .then(moveBack(element))
+                                        .onErrorComplete(QuotaWait::isExceeded))
+                                .next()
+                                .switchIfEmpty(Mono.error(full)));
+    }
+
+    private Mono<Boolean> moveBack(FailedElement element) {
         return numbered(element).flatMap(spec -> remove(element, multi -> multi.create(spec)));
     }
 
     /** Requeues the dead letters of a queue in order, and emits each. */
     public Flux<FailedElement> requeueElements() {
-        return requeueEach(1, this::requeue)
+        return requeueEach(1, this::moveBack)
                 .onErrorResume(
                         QuotaWait::isExceeded,
                         full -> requeueAtOnce()

@@ -17,6 +17,7 @@ import io.fluxkeeper.client.recipe.DoNotRetryException;
 import io.fluxkeeper.client.recipe.queue.DeadLetter;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
+import io.fluxkeeper.core.znode.QuotaLimits;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,6 +59,29 @@ class DeadLettersTest {
                             .collectList()))
                     .containsExactly("1 0");
         });
+    }
+
+    @Test
+    void aRetryUnderAQuotaDeletesReasonsOnlyUntilItHasRoom() {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(fill(client, 40)
+                            .then(client.admin().setQuota("/queue", new QuotaLimits(null, null, 60L, null)))
+                            .then(failAll(client)));
+
+                    DeadLetter<Integer> first =
+                            ensemble.await(QUEUE.deadLetters(client).next());
+                    assertThat(ensemble.await(first.retry())).isTrue();
+
+                    List<DeadLetter<Integer>> others =
+                            ensemble.await(QUEUE.deadLetters(client).collectList());
+                    assertThat(others)
+                            .hasSize(39)
+                            .anyMatch(letter -> !letter.reason().isEmpty());
+                    others.forEach(letter -> ensemble.await(letter.retry()));
+                    assertThat(ensemble.await(QUEUE.size(client))).isEqualTo(40);
+                }));
     }
 
     @Test
