@@ -173,7 +173,7 @@ final class PageRunner {
         int failed = state.failuresOf(task) + 1;
         String reason = failures.report(describe(task), failed, why);
         if (!forbidden) {
-            dueMillis.put(task, nowMillis() + streak.failed(rules, failed));
+            dueMillis.put(task, nowMillis() + streak.failed(describe(task), rules, failed));
         }
         return write(
                 failures.isLast(failed, why) ? state.withPermanentFailure(task, reason) : state.withFailure(task),

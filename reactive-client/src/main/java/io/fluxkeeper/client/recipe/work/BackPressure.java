@@ -48,8 +48,12 @@ public final class BackPressure {
     }
 
     /** Completes when work that has found no room may run again. It ignores {@code retryDelay}, which may be zero. */
-    public Mono<Void> beforeRestart(Object job, Throwable full, int starts) {
-        return pause(job, full, RetryRules.doubled(RetryRules.USUAL_DELAY, starts - 1L, RetryRules.GROWN_DELAY_MAX));
+    public Mono<Void> beforeRestart(Object job, Throwable full, long starts) {
+        return pause(job, full, restartMillis(starts));
+    }
+
+    static long restartMillis(long starts) {
+        return RetryRules.doubled(RetryRules.USUAL_DELAY, starts - 1, RetryRules.GROWN_DELAY_MAX);
     }
 
     private Mono<Void> pause(Object job, Throwable full, long millis) {

@@ -59,12 +59,15 @@ public final class Claim {
     private final RecipeItem.Claimed element;
     private final ZnodePath path;
     private final Terms terms;
-    private final WorkScope scope;
-    private final Fence fence;
     private final Sinks.Empty<Void> revoked = Sinks.empty();
     private final Sinks.Empty<Void> ended = Sinks.empty();
 
-    private final CommitWrites commitWrites;
+    /** What belongs to one run of the work. */
+    private record Attempt(WorkScope scope, CommitWrites commitWrites, Fence fence) {}
+
+    // Written under this object's monitor.
+    private volatile Attempt attempt;
+    private boolean released;
 
     /** Null for a first delivery, whose start is not counted. */
     private final @Nullable WorkThreads threads;
@@ -79,10 +82,32 @@ public final class Claim {
         this.path = source.spec.queue().ready().child(element.element());
         this.terms = terms;
         this.threads = isRedelivered() ? new WorkThreads() : null;
-        String description = "the element " + path();
-        this.scope = new WorkScope(description, source.lease);
-        this.commitWrites = new CommitWrites(path());
-        this.fence = Fence.ofClaim(source.session, description, element.token(), terms.checks(), commitWrites::add);
+        this.attempt = newAttempt();
+    }
+
+    private Attempt newAttempt() {
+        String description = "the element " + path;
+        CommitWrites writes = new CommitWrites(path);
+        return new Attempt(
+                new WorkScope(description, source.lease),
+                writes,
+                Fence.ofClaim(source.session, description, element.token(), terms.checks(), writes::add));
+    }
+
+    /** Lets work that has failed run again, without the commit writes that it has added. */
+    Mono<Void> renew() {
+        return settled().then(Mono.fromRunnable(this::replaceAttempt));
+    }
+
+    private synchronized void replaceAttempt() {
+        if (!released) { // a release waits only for the scope that it has seen
+            attempt = newAttempt();
+        }
+    }
+
+    private Mono<Void> settled() {
+        Mono<Void> stopped = attempt.scope().stopped();
+        return isRedelivered() ? stopped.and(Mono.defer(() -> beforeEnd)) : stopped;
     }
 
     public String name() {
@@ -115,7 +140,7 @@ public final class Claim {
     }
 
     public Fence fence() {
-        return fence;
+        return attempt.fence();
     }
 
     /** The element's data. It is read separately only if the service could not include it. */
@@ -174,11 +199,11 @@ public final class Claim {
     /** Runs the work until it ends, exceeds the time limit, or another consumer could get the element. */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, @Nullable Duration timeLimit) {
         Mono<Void> stop = RetryRules.within(timeLimit, lost());
-        Flux<T> scoped = scope.run(work, stop);
-        Flux<T> attempt = Flux.defer(() -> source.lease.left().isZero()
+        Flux<T> scoped = attempt.scope().run(work, stop);
+        Flux<T> leased = Flux.defer(() -> source.lease.left().isZero()
                 ? source.lease.requireValid().onErrorMap(expired -> new Lost()).thenMany(scoped)
                 : scoped);
-        return threads == null ? attempt : attempt.contextWrite(Context.of(WorkThreads.class, threads));
+        return threads == null ? leased : leased.contextWrite(Context.of(WorkThreads.class, threads));
     }
 
     /** Removes the element and the claim, and applies the commit writes, in one transaction. */
@@ -198,6 +223,9 @@ public final class Claim {
 
     /** Gives the element back once the work has stopped, unless the claim has ended. */
     void release() {
+        synchronized (this) {
+            released = true;
+        }
         if (finished) {
             end();
         } else {
@@ -219,8 +247,8 @@ public final class Claim {
         Mono<Void> once = Mono.defer(() -> terms.ending(finish))
                 .switchIfEmpty(Mono.error(Lost::new))
                 .flatMap(ending -> commit(ending, outcome));
-        Mono<Void> settled = isRedelivered() ? scope.stopped().and(Mono.defer(() -> beforeEnd)) : scope.stopped();
-        return settled.then(once)
+        return settled()
+                .then(once)
                 .onErrorResume(first -> recover(first, once, outcome))
                 .doOnSuccess(applied -> finished = true);
     }
@@ -246,7 +274,7 @@ public final class Claim {
         MultiBuilder multi = source.session.multi().addAll(ending);
         if (outcome == Disposition.DONE) {
             Operation last = result;
-            commitWrites.addTo(multi).addAll(last == null ? List.of() : List.of(last));
+            attempt.commitWrites().addTo(multi).addAll(last == null ? List.of() : List.of(last));
         }
         return multi.run()
                 .then()

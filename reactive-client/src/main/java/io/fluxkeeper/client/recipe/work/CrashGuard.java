@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -96,6 +97,11 @@ final class CrashGuard {
         Mono<Void> turn = unfinished > UNRECORDED_STARTS ? suspects.awaitStart(claim, suspect) : Mono.empty();
         return turn.then(write(claim, count, unfinished + 1).doFirst(() -> claim.beforeEnd(atEnd)))
                 .then(Mono.empty());
+    }
+
+    /** Keeps the jobs that are nested in the work from waiting for it. */
+    <T> Flux<T> shareTurn(Claim claim, Flux<T> work) {
+        return claim.isRedelivered() ? suspects.shareTurn(claim, work) : work;
     }
 
     /** Lets suspects start beside a claim whose work has ended. */

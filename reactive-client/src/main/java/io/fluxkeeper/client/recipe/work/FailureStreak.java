@@ -1,32 +1,22 @@
 package io.fluxkeeper.client.recipe.work;
 
-import java.time.Duration;
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Slows a consumer down while all its jobs fail, so that an outage does not use up their attempts. The streak is the number of jobs
+ * Puts retries off while all jobs of a consumer fail, so that an outage does not use up their attempts. The streak is the number of jobs
  * that have failed their first attempt since the last success. Retries do not count, because a bad job fails them all. Thread-safe.
  */
 public final class FailureStreak {
-    private static final Duration PAUSE_MIN = Duration.ofMillis(100);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(FailureStreak.class);
 
-    // Written under this object's monitor.
-    private volatile long jobs;
-    private volatile Sinks.Empty<Void> ended = Sinks.empty();
+    // Guarded by this object's monitor.
+    private long jobs;
+    private boolean logged;
 
-    public void succeeded() {
-        if (jobs == 0) {
-            return;
-        }
-        Sinks.Empty<Void> pauses;
-        synchronized (this) {
-            jobs = 0;
-            pauses = ended;
-            ended = Sinks.empty();
-        }
-        pauses.tryEmitEmpty();
+    public synchronized void succeeded() {
+        jobs = 0;
+        logged = false;
     }
 
     /**
@@ -35,24 +25,16 @@ public final class FailureStreak {
      *
      * @param failures the job's failed attempts, including this one
      */
-    public synchronized long failed(RetryRules rules, int failures) {
+    public synchronized long failed(Object job, RetryRules rules, int failures) {
         if (failures == 1) {
-            jobs = jobs + 1;
+            jobs++;
             return rules.delayMillis(1);
         }
-        return rules.delayMillis(Math.max(failures, jobs));
-    }
-
-    /** Completes when a free slot may take a job. The pause doubles each time that another job per slot has failed. */
-    Mono<Void> pause(int slots, Mono<Void> stopping) {
-        Sinks.Empty<Void> success = ended;
-        long rounds = (jobs - 1) / slots;
-        return rounds <= 0
-                ? Mono.empty()
-                : Mono.firstWithSignal(
-                        stopping,
-                        success.asMono(),
-                        Mono.delay(Duration.ofMillis(RetryRules.doubled(PAUSE_MIN, rounds - 1, PAUSE_MAX)))
-                                .then());
+        long millis = rules.delayMillis(failures + Math.max(0, jobs - 1));
+        if (!logged && failures < rules.attempts() && millis > rules.delayMillis(failures)) {
+            logged = true;
+            LOG.warn("{} jobs in a row have failed, such as {}, so retries wait longer until one succeeds", jobs, job);
+        }
+        return millis;
     }
 }

@@ -24,6 +24,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.retry.Retry;
 
 /** Works on the elements of a queue for one subscriber. Each free slot is one unit of demand. Thread-safe. */
 public final class QueueConsumer {
@@ -66,7 +67,7 @@ public final class QueueConsumer {
     private final JobFailures failures;
     private final FailureStreak streak;
     private final BackPressure backPressure = new BackPressure();
-    private final Slots slots = new Slots();
+    private final Slots slots;
     private final Shutdown shutdown;
     private final Disposable.Composite resources = Disposables.composite();
     private final Sinks.Empty<Void> stopping = Sinks.empty();
@@ -92,6 +93,7 @@ public final class QueueConsumer {
         this.client = client;
         this.spec = spec;
         this.rules = rules;
+        this.slots = new Slots(spec.concurrency());
         this.shutdown = client.recipeHost().shutdown();
         this.crashes = new CrashGuard(client, spec, rules);
         this.failures = new JobFailures(client, spec.recipe(), rules);
@@ -102,17 +104,13 @@ public final class QueueConsumer {
         return slots.limit(claims())
                 .flatMap(
                         claim -> handle(claim, handler)
-                                .concatWith(Mono.defer(this::beforeNextJob).then(Mono.empty())),
+                                .concatWith(Mono.defer(() -> pause).then(Mono.empty())),
                         spec.concurrency() + Slots.WAITING_MAX)
                 .concatWith(Mono.fromSupplier(failure::get).flatMap(Mono::error))
                 .concatWith(Mono.defer(this::failIfClosing))
                 .doFirst(this::open)
                 .doFinally(end -> whenRunning(Claim::ended).subscribe(null, null, resources::dispose))
                 .as(FatalErrors::isolate);
-    }
-
-    private Mono<Void> beforeNextJob() {
-        return pause.and(streak.pause(spec.concurrency(), stopping.asMono()));
     }
 
     private void open() {
@@ -145,7 +143,7 @@ public final class QueueConsumer {
 
     private Flux<Claim> claims() {
         Flux<Claim> claims = Flux.defer(() -> stopped ? Flux.empty() : ClaimSource.claims(client, spec));
-        return beforeNextJob().thenMany(claims).takeUntilOther(stopping.asMono());
+        return claims.takeUntilOther(stopping.asMono());
     }
 
     private <R> Flux<R> handle(Claim claim, Function<Claim, Publisher<R>> handler) {
@@ -204,9 +202,13 @@ public final class QueueConsumer {
             Claim claim,
             Function<byte @Nullable [], ? extends Publisher<? extends R>> work,
             Consumer<Throwable> failed) {
-        return claim.data()
-                .flatMapMany(data -> claim.<R>run(() -> work.apply(data.orElse(null)), rules.timeLimit()))
+        Flux<R> once = Flux.defer(() ->
+                claim.data().flatMapMany(data -> claim.<R>run(() -> work.apply(data.orElse(null)), rules.timeLimit())));
+        return slots.whileWorking(crashes.shareTurn(claim, once), interruption(claim))
                 .collectList()
+                .retryWhen(Retry.from(
+                        errors -> errors.concatMap(error -> beforeRestart(claim, error.failure(), error.totalRetries())
+                                .thenReturn(true))))
                 .flatMap(results -> remove(claim, results))
                 .onErrorResume(
                         why -> !(why instanceof Claim.Lost),
@@ -220,7 +222,7 @@ public final class QueueConsumer {
     private <R> Mono<List<R>> remove(Claim claim, List<R> results) {
         undelivered.addAndGet(results.size());
         Mono<Void> removed = claim.done()
-                .onErrorResume(QuotaWait::isExceeded, full -> commitWhenThereIsRoom(claim))
+                .onErrorResume(QuotaWait::isExceeded, full -> commitWhenThereIsRoom(claim, full))
                 .doOnSuccess(done -> {
                     failuresInARow.set(0);
                     streak.succeeded();
@@ -231,24 +233,34 @@ public final class QueueConsumer {
                         .thenReturn(results);
     }
 
-    private Mono<Void> commitWhenThereIsRoom(Claim claim) {
-        return withoutSlot(
-                claim, claim.done().retryWhen(backPressure.ofCommit(claim.path(), full -> true, claim.lost())));
+    private Mono<Void> commitWhenThereIsRoom(Claim claim, Throwable full) {
+        return waitForRoom(
+                claim, full, claim.done().retryWhen(backPressure.ofCommit(claim.path(), any -> true, claim.lost())));
     }
 
-    /** The service cannot delay an element without counting a failure, so the claim is kept for the delay, and then released. */
-    private Mono<Void> restartWhenThereIsRoom(Claim claim, Throwable full) {
-        return withoutSlot(
-                claim,
-                Mono.firstWithSignal(
-                        stopping.asMono(),
-                        claim.lost(),
-                        backPressure.beforeRestart(claim.path(), full, claim.starts())));
+    /** Work that has found no room runs again under the same claim, because the service counts claims and retries against the element. */
+    private Mono<Void> beforeRestart(Claim claim, Throwable why, long restarts) {
+        if (!BackPressure.isCauseOf(why) || JobFailures.forbidsRetry(why)) {
+            return Mono.error(why);
+        }
+        Mono<Void> delay = Mono.defer(() -> backPressure.beforeRestart(claim.path(), why, restarts + 1));
+        return waitForRoom(
+                        claim,
+                        why,
+                        Mono.firstWithSignal(interruption(claim), claim.renew().then(delay)))
+                // A stream that is to fail waits for its claims.
+                .then(Mono.defer(() -> failure.get() == null ? Mono.empty() : Mono.error(new Claim.Lost())));
     }
 
-    /** A full quota may concern no other job, so the others go on. */
-    private Mono<Void> withoutSlot(Claim claim, Mono<Void> wait) {
-        return slots.whileWaiting(wait).doFirst(() -> crashes.workEnded(claim));
+    /** A full quota may concern no other job, so the others go on. Fails with {@code full} if too many jobs are waiting. */
+    private Mono<Void> waitForRoom(Claim claim, Throwable full, Mono<Void> wait) {
+        return slots.whileWaiting(wait, Mono.error(full)).doFirst(() -> crashes.workEnded(claim));
+    }
+
+    /** Fails when a job that is not working must be given back. */
+    private Mono<Void> interruption(Claim claim) {
+        return Mono.defer(
+                () -> Mono.firstWithSignal(stopping.asMono().then(Mono.error(Claim.Lost::new)), claim.lost()));
     }
 
     /** A shutdown makes healthy jobs fail. Such a job keeps its slot, so that no others follow it, and is given back in the end. */
@@ -257,7 +269,7 @@ public final class QueueConsumer {
             return Mono.empty();
         }
         LOG.info("the work on {} failed while the application is shutting down: {}", claim.path(), why.toString());
-        return Mono.firstWithSignal(stopping.asMono().then(Mono.error(Claim.Lost::new)), claim.lost());
+        return interruption(claim);
     }
 
     /** Logs a warning if the subscriber cancels before it has received the results of all removed elements. */
@@ -279,11 +291,11 @@ public final class QueueConsumer {
         if (JobFailures.forbidsRetry(why)) { // the job is at fault, not the consumer
             return claim.setAside(failures.report(claim.path(), failed, why));
         }
-        if (BackPressure.isCauseOf(why)) {
-            return restartWhenThereIsRoom(claim, why);
+        if (BackPressure.isCauseOf(why)) { // too many jobs are waiting, and only a retry can delay an element
+            return claim.retry(BackPressure.restartMillis(failed), Duration.ZERO);
         }
         int inARow = failuresInARow.updateAndGet(before -> Math.min(HOPELESS_FAILURES, before + 1));
-        long delayMillis = streak.failed(rules, failed);
+        long delayMillis = streak.failed(claim.path(), rules, failed);
         String reason = failures.report(claim.path(), failed, why);
         return failures.isLast(failed, why)
                 ? claim.setAside(reason)

@@ -1,10 +1,14 @@
 package io.fluxkeeper.client.recipe.work;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
@@ -12,13 +16,20 @@ import reactor.util.context.Context;
  * for {@link #WAITING_MAX} claims more than it has slots, and each of those is withheld until a job waits. Thread-safe.
  */
 final class Slots {
-    /** Any further job keeps its slot while it waits, which stops the consumer in the end. */
     static final int WAITING_MAX = 100;
 
     // Guarded by this object's monitor.
     private long withheld;
     private int waiting;
+    private int free;
     private @Nullable Subscription upstream;
+
+    /** The jobs that are ready to work while no slot is free; at most {@link #WAITING_MAX}. */
+    private final Queue<Sinks.Empty<Void>> line = new ArrayDeque<>();
+
+    Slots(int concurrency) {
+        this.free = concurrency;
+    }
 
     /** Subscribe once, with bounded demand. */
     <T> Flux<T> limit(Flux<T> claims) {
@@ -30,15 +41,59 @@ final class Slots {
         };
     }
 
-    /** Gives the calling job's slot to another job. The calling job must do no more work after the wait. */
-    Mono<Void> whileWaiting(Mono<Void> wait) {
-        return Mono.using(
-                () -> {
-                    update(0, 1);
-                    return this;
-                },
-                slots -> wait,
-                slots -> update(0, -1));
+    /**
+     * Runs the work in a slot. All may be taken when a job returns from a wait, because demand cannot be withdrawn.
+     *
+     * @param interruption fails when the job must stop waiting for a slot
+     */
+    <T> Flux<T> whileWorking(Flux<T> work, Mono<Void> interruption) {
+        return Flux.using(
+                Sinks::<Void>empty,
+                turn -> enter(turn)
+                        ? work
+                        // Changing threads keeps a line of synchronous jobs from nesting on one stack.
+                        : Mono.firstWithSignal(interruption, turn.asMono().publishOn(Schedulers.parallel()))
+                                .thenMany(work),
+                this::leave);
+    }
+
+    private synchronized boolean enter(Sinks.Empty<Void> turn) {
+        if (free == 0) {
+            line.add(turn);
+            return false;
+        }
+        free--;
+        return true;
+    }
+
+    private void leave(Sinks.Empty<Void> turn) {
+        Sinks.Empty<Void> next;
+        synchronized (this) {
+            if (line.remove(turn)) {
+                return;
+            }
+            next = line.poll();
+            if (next == null) {
+                free++;
+                return;
+            }
+        }
+        next.tryEmitEmpty();
+    }
+
+    /** Gives the calling job's slot to another job during the wait, or runs {@code otherwise} if {@link #WAITING_MAX} jobs are waiting. */
+    Mono<Void> whileWaiting(Mono<Void> wait, Mono<Void> otherwise) {
+        return Mono.defer(() -> startWaiting()
+                ? Mono.using(() -> this, slots -> wait.doFirst(() -> update(0, 0)), slots -> update(0, -1))
+                : otherwise);
+    }
+
+    private synchronized boolean startWaiting() {
+        if (waiting == WAITING_MAX) {
+            return false;
+        }
+        waiting++;
+        return true;
     }
 
     private void update(long requested, int moreWaiting) {
@@ -47,7 +102,7 @@ final class Slots {
         synchronized (this) {
             waiting += moreWaiting;
             withheld += requested;
-            granted = Math.max(0, withheld - Math.max(0, WAITING_MAX - waiting));
+            granted = Math.max(0, withheld - (WAITING_MAX - waiting));
             withheld -= granted;
             claims = upstream;
         }

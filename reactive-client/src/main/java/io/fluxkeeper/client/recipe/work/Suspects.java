@@ -1,9 +1,11 @@
 package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -12,6 +14,9 @@ import reactor.core.publisher.Sinks;
  * lock. It covers all queues, because a crash ends the whole process. Thread-safe.
  */
 final class Suspects {
+    /** How long one job can keep others waiting. It may depend on them in a way that the Reactor context does not show. */
+    private static final Duration TURN_MAX = Duration.ofHours(1);
+
     private record Job(boolean suspect, Sinks.Empty<Void> ended) {}
 
     /** One suspect, or any number of other jobs. Guarded by this object's monitor, and bounded by the consumers' concurrency. */
@@ -23,8 +28,21 @@ final class Suspects {
         return client.attachment(Suspects.class, Suspects::new);
     }
 
-    /** Completes when the job may start. It then counts as running until {@link #end} or the end of its claim. */
+    /** Completes when the job may start. It then counts as running until {@link #end}, the end of its claim or {@link #TURN_MAX}. */
     Mono<Void> awaitStart(Claim claim, boolean suspect) {
+        return Mono.deferContextual(context -> context.hasKey(this) ? Mono.empty() : awaitTurn(claim, suspect));
+    }
+
+    /** Lets the jobs that are nested in the work run in its turn, if it has one. */
+    <T> Flux<T> shareTurn(Claim claim, Flux<T> work) {
+        return work.contextWrite(context -> hasTurn(claim) ? context.put(this, claim) : context);
+    }
+
+    private synchronized boolean hasTurn(Claim claim) {
+        return running.containsKey(claim);
+    }
+
+    private Mono<Void> awaitTurn(Claim claim, boolean suspect) {
         return Mono.fromSupplier(() -> startOrFindRival(claim, suspect))
                 .flatMap(rival -> rival.ended().asMono().thenReturn(true))
                 .defaultIfEmpty(false)
@@ -41,7 +59,7 @@ final class Suspects {
             }
             running.put(claim, new Job(suspect, Sinks.empty()));
         }
-        claim.ended().subscribe(null, null, () -> end(claim));
+        claim.ended().timeout(TURN_MAX, Mono.empty()).subscribe(null, null, () -> end(claim));
         return null;
     }
 

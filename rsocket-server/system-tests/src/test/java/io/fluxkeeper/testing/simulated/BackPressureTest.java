@@ -9,11 +9,14 @@ import static io.fluxkeeper.testing.simulated.Jobs.logOf;
 import static io.fluxkeeper.testing.simulated.Jobs.numbers;
 import static io.fluxkeeper.testing.simulated.Jobs.simulate;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.client.recipe.work.FailureStreak;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.QuotaLimits;
@@ -30,7 +33,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A full queue, a full quota and an outage slow a consumer down, and set no job aside. */
+/** A full queue, a full quota and an outage delay the jobs that they affect, and set no job aside. */
 class BackPressureTest {
     private static final SharedQueue<Integer> NEXT =
             SharedQueue.of("/next", Integer.class).capacity(10);
@@ -46,8 +49,8 @@ class BackPressureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"60,60", "300,114"})
-    void aCommitWaitsForRoomWithoutRepeatingTheWork(int orders, int startsWhileFull) {
+    @ValueSource(ints = {60, 110})
+    void aCommitWaitsForRoomWithoutRepeatingTheWork(int orders) {
         List<String> log = logOf(
                 QueueConsumer.class,
                 () -> simulate((ensemble, client) -> {
@@ -56,7 +59,7 @@ class BackPressureTest {
                     forward(client).subscribe(done::add);
                     ensemble.runFor(ofSeconds(22));
                     assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
-                    assertThat(starts).hasValue(startsWhileFull);
+                    assertThat(starts).hasValue(orders);
 
                     assertThat(ensemble.await(NEXT.consume(client, 4, Mono::just)
                                     .take(orders)
@@ -176,15 +179,167 @@ class BackPressureTest {
                     }
                     ensemble.runFor(ofSeconds(seconds));
                     assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
-                    assertThat(starts).hasValueLessThan(20 * concurrency + seconds);
+                    assertThat(starts).hasValueLessThanOrEqualTo(200 * (2 + seconds / 60) + 20);
 
                     down.set(false);
 
-                    if (concurrency < 200 && !consumer.equals("pages")) { // only the jobs that have failed wait longer
-                        ensemble.runUntil(() -> stored.size() > 100, ofSeconds(10));
-                    }
                     ensemble.runUntil(() -> stored.size() == 200, ofSeconds(70));
                 }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anOutageSetsNothingOfASmallBacklogAsideAndIsLoggedOnce(int jobs) {
+        List<String> log = logOf(
+                FailureStreak.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(fill(client, jobs));
+                    QUEUE.process(client, 8, job -> Mono.error(new IllegalStateException("down")))
+                            .subscribe();
+                    ensemble.runFor(ofSeconds(22));
+                    assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+                }));
+
+        assertThat(log).singleElement().asString().contains("/queue", "retries");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,20", "4,200"})
+    void badJobsDoNotDelayTheHealthyOneBehindThem(int concurrency, int bad) {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(fill(client, bad).then(QUEUE.put(client, -1)));
+
+                    ensemble.await(
+                            QUEUE.process(client, concurrency, job -> Mono.just(1 / Math.min(0, job.value())))
+                                    .next(),
+                            ofSeconds(3));
+                }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void moreBlockedJobsThanMayWaitHoldUpNoOther(boolean atCommit) {
+        simulate((ensemble, client) -> {
+            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 150)).then(QUEUE.put(client, -1)));
+            List<Integer> done = new ArrayList<>();
+            QUEUE.attempts(1)
+                    .process(client, 4, job -> {
+                        String path = (job.value() < 0 ? "/other" : "/tenant/") + job.value();
+                        if (!atCommit) {
+                            return client.at(path).create("").thenReturn(job.value());
+                        }
+                        job.onCommit(multi -> multi.create(path, null, CreateMode.PERSISTENT));
+                        return Mono.just(job.value());
+                    })
+                    .subscribe(done::add);
+            ensemble.runFor(ofSeconds(5));
+            assertThat(done).containsExactly(-1);
+
+            ensemble.await(client.admin().deleteQuota("/tenant"));
+
+            ensemble.runUntil(() -> done.size() == 151, ofSeconds(20));
+        });
+    }
+
+    @Test
+    void aFullQueueThatFeedsItselfReachesTheJobsThatMakeRoom() {
+        simulate((ensemble, client) -> {
+            SharedQueue<Integer> queue = QUEUE.capacity(240);
+            ensemble.await(
+                    fill(client, 120).then(queue.put(client, -1).repeat(119).then()));
+
+            Flux<Integer> done = queue.process(client, 4, job -> {
+                if (job.value() >= 0) {
+                    job.onCommit(multi -> queue.put(queue.put(multi, -1), -1));
+                }
+                return Mono.just(1);
+            });
+
+            ensemble.await(done.take(480).then(), ofSeconds(30));
+        });
+    }
+
+    @Test
+    void waitingUnderAQuotaThatAlsoCoversTheQueueIsNoCrash() {
+        simulate((ensemble, client) -> {
+            SharedQueue<Integer> queue = SharedQueue.of("/app/queue", Integer.class);
+            ensemble.await(queue.put(client, 0));
+            List<Integer> failures = new ArrayList<>();
+            queue.process(
+                            client,
+                            1,
+                            job -> Mono.delay(ofSeconds(1))
+                                    .then(client.at("/app/out").create(""))
+                                    .thenReturn(job.failures()))
+                    .subscribe(failures::add);
+            ensemble.runFor(ofMillis(500));
+            ensemble.await(limit(client, "/app", 1));
+            ensemble.runFor(ofMinutes(20));
+
+            ensemble.await(client.admin().deleteQuota("/app"));
+
+            ensemble.runFor(ofSeconds(65));
+            assertThat(failures).containsExactly(0);
+        });
+    }
+
+    @Test
+    void repeatedWorkKeepsToTheConcurrencyAndDropsItsEarlierCommitWrites() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 30).then(client.at("/done").put(null)));
+            AtomicInteger working = new AtomicInteger();
+            List<Integer> atOnce = new ArrayList<>();
+            QUEUE.process(client, 2, job -> {
+                        atOnce.add(working.incrementAndGet());
+                        job.onCommit(multi -> multi.create("/done/", null, CreateMode.PERSISTENT_SEQUENTIAL));
+                        return Mono.delay(ofMillis(300))
+                                .then(NEXT.put(client, job.value()))
+                                .doOnTerminate(working::decrementAndGet);
+                    })
+                    .subscribe();
+            ensemble.runFor(ofSeconds(15));
+            ensemble.await(NEXT.consume(client, 4, Mono::just).take(30).then());
+            ensemble.runFor(ofSeconds(1));
+
+            assertThat(atOnce).hasSizeGreaterThan(50).containsOnly(1, 2);
+            assertThat(ensemble.await(client.at("/done").childNames().count())).isEqualTo(30);
+        });
+    }
+
+    @Test
+    void aWaitingJobDoesNotKeepConsumeFromReportingAnother() {
+        simulate((ensemble, client) -> {
+            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 2)));
+            List<Throwable> reported = new ArrayList<>();
+
+            QUEUE.consume(
+                            client,
+                            1,
+                            n -> client.at(n == 0 ? "/tenant/a" : "/missing/a").create(""))
+                    .subscribe(null, reported::add);
+
+            ensemble.runUntil(() -> !reported.isEmpty(), ofSeconds(5));
+            assertThat(reported).singleElement().isInstanceOf(NoNodeException.class);
+        });
+    }
+
+    @Test
+    void killsWhileAJobWaitsForRoomAreNoCrashes() {
+        simulate((ensemble, client) -> {
+            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 1)));
+            SimulatedProcess consumer = ensemble.start(
+                    "a", own -> QUEUE.consume(own, 1, n -> own.at("/tenant/a").create("")));
+            for (int kills = 0; kills < 10; kills++) {
+                ensemble.runFor(ofSeconds(10));
+                consumer.kill();
+                ensemble.runFor(ofSeconds(5));
+                consumer.restart();
+            }
+
+            assertThat(ensemble.await(QUEUE.failed(client).count())).isZero();
+        });
     }
 
     @Test

@@ -228,7 +228,7 @@ class BadJobsTest {
                                     .retryDelay(ofSeconds(10))
                                     .process(own, 4, taken -> Mono.just(1 / Math.min(0, taken.value())))
                                     .doOnNext(done::add));
-                    ensemble.runFor(ofSeconds(180)); // a consumer slows down while all its jobs fail
+                    ensemble.runFor(ofSeconds(30));
 
                     ensemble.await(QUEUE.put(client, -1).repeat(19).then());
 

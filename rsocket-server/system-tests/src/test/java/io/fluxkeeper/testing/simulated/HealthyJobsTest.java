@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 
 /** A job that has crashed no consumer is not set aside. */
 class HealthyJobsTest {
@@ -178,6 +179,40 @@ class HealthyJobsTest {
             ensemble.runUntil(() -> started.get() == 3, ofSeconds(1));
             assertThat(ensemble.await(client.at("/queue/starts/500-0000000001").text()))
                     .isEqualTo("4 0 SHARED");
+        });
+    }
+
+    /** A blocking parent does not pass its Reactor context on. */
+    @ParameterizedTest
+    @CsvSource({"true,2", "false,62"})
+    void aSuspectDoesNotDeadlockWithTheTasksThatItRuns(boolean passesContext, int minutes) {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 1).then(Jobs.RUN.submit(client, Jobs.numbers(4))));
+            List<Integer> done = new ArrayList<>();
+            SimulatedProcess consumer = ensemble.start(
+                    "a",
+                    own -> QUEUE.consume(
+                                    own,
+                                    1,
+                                    n -> Jobs.RUN
+                                            .work(
+                                                    own,
+                                                    Jobs.WORKER,
+                                                    task -> Mono.delay(ofSeconds(20))
+                                                            .thenReturn(1))
+                                            .contextWrite(context -> passesContext ? context : Context.empty())
+                                            .thenReturn(n))
+                            .doOnNext(done::add));
+            for (int kills = 0; kills < 3; kills++) {
+                ensemble.runFor(ofSeconds(8));
+                consumer.kill();
+                ensemble.runFor(ofSeconds(5));
+                consumer.restart();
+            }
+
+            ensemble.runFor(ofMinutes(minutes));
+
+            assertThat(done).containsExactly(0);
         });
     }
 
