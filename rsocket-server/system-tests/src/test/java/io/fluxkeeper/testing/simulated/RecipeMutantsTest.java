@@ -57,7 +57,7 @@ class RecipeMutantsTest {
                         "undelivered.clear();"),
                 new SourceMutant(
                         "a cancelled waiter keeps its place",
-                        RecipeChaos.NOTHING_LEFT,
+                        RecipeChaos.NO_IDLE_WORKER,
                         CLIENT + "recipe/lock/Acquisition",
                         "OwnZnodes.inBackground(left.attempt.release());",
                         ""));
