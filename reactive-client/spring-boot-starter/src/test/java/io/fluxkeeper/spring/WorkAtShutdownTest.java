@@ -10,6 +10,7 @@ import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.spring.leader.LeaderOnly;
 import io.fluxkeeper.spring.leader.Leadership;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
@@ -137,6 +139,29 @@ class WorkAtShutdownTest {
 
         assertKeptDuringShutdown(
                 application, application.getBean(Application.class).executor(), "/leaders/shop/default", Runnable::run);
+    }
+
+    static class Guarded {
+        @LeaderOnly
+        void run() {
+            // only joins the election
+        }
+    }
+
+    @ImportAutoConfiguration(TaskExecutionAutoConfiguration.class)
+    @Import(Guarded.class)
+    record Candidate(ThreadPoolTaskExecutor executor) {}
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void checkingTheLeadershipOutsideAGuardedMethodKeepsItWithoutStandFor(boolean byTerm) {
+        ConfigurableApplicationContext application = stage.start(Candidate.class);
+        Leadership leadership = application.getBean(Leadership.class);
+        eventually(() -> assertThat(byTerm ? leadership.term("default").isPresent() : leadership.isLeader())
+                .isTrue());
+
+        assertKeptDuringShutdown(
+                application, application.getBean(Candidate.class).executor(), "/leaders/shop/default", Runnable::run);
     }
 
     @Test

@@ -34,7 +34,7 @@ final class Candidacy {
     private volatile boolean joined;
     private volatile boolean held;
 
-    /** Whether the application has called {@link Leadership#standFor}, for work whose end this class cannot see. */
+    /** Whether the application uses the election outside {@link LeaderOnly} methods, in work whose end this class cannot see. */
     private volatile boolean usedDirectly;
 
     private volatile @Nullable LeaderTask latest;
@@ -95,7 +95,18 @@ final class Candidacy {
     }
 
     void markUsedDirectly() {
-        usedDirectly = true;
+        if (!usedDirectly
+                && currentTask().filter(LeaderTask::runsOnCurrentThread).isEmpty()) {
+            usedDirectly = true;
+        }
+    }
+
+    /** A reactive {@link LeaderOnly} method may ask for its term on any thread, so a call while one runs is taken to be its own. */
+    void markTermRead() {
+        LeaderTask task = latest;
+        if (task == null || !task.runsPublisher()) {
+            markUsedDirectly();
+        }
     }
 
     /** Keeps a successor from taking over until the result is disposed, even after {@link #withdraw}. */

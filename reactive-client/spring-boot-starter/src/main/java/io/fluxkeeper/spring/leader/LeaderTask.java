@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,9 @@ final class LeaderTask {
     /** The number of running {@link LeaderOnly} methods that return a {@code Mono}. Guarded by this. */
     private int monos;
 
+    /** The number of running {@link LeaderOnly} methods that return any publisher. */
+    private final AtomicInteger publishers = new AtomicInteger();
+
     private volatile boolean termEnded;
 
     LeaderTask(Term term, WorkScope scope) {
@@ -57,6 +61,10 @@ final class LeaderTask {
 
     synchronized boolean isBlocking() {
         return !working.isEmpty();
+    }
+
+    boolean runsPublisher() {
+        return publishers.get() > 0;
     }
 
     synchronized boolean runsOnCurrentThread() {
@@ -130,6 +138,8 @@ final class LeaderTask {
     <T> Flux<T> guard(Flux<T> work) {
         AtomicBoolean done = new AtomicBoolean();
         return work.contextWrite(context -> context.put(WorkScope.class, scope))
+                .doFirst(publishers::incrementAndGet)
+                .doFinally(end -> publishers.decrementAndGet())
                 .doOnComplete(() -> done.set(true))
                 .takeUntilOther(ended.asMono())
                 .concatWith(Mono.defer(() -> done.get()

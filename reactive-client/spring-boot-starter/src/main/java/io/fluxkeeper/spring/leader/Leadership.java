@@ -7,7 +7,6 @@ import io.fluxkeeper.spring.SetupException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -82,7 +81,11 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
      */
     public void standFor(String election) {
         join(election);
-        Objects.requireNonNull(candidacies.get(election)).markUsedDirectly();
+        candidacy(election).ifPresent(Candidacy::markUsedDirectly);
+    }
+
+    private Optional<Candidacy> candidacy(String election) {
+        return Optional.ofNullable(candidacies.get(election));
     }
 
     synchronized void join(String election) {
@@ -127,16 +130,22 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return isLeader(DEFAULT_OFFICE);
     }
 
-    /** Whether this instance is the leader of the named election; false if this instance is not a candidate. */
+    /**
+     * Whether this instance is the leader of the named election; false if this instance is not a candidate. A call outside a
+     * {@code void} {@link LeaderOnly} method keeps the election at shutdown, as {@link #standFor} does.
+     */
     public boolean isLeader(String election) {
-        return term(election).isPresent();
+        candidacy(election).ifPresent(Candidacy::markUsedDirectly);
+        return leaderTask(election).isPresent();
     }
 
     /**
      * The current term, for fencing writes or resigning; empty unless this instance is the leader. A {@code void}
-     * {@link LeaderOnly} method never gets a later term than the one in which it began.
+     * {@link LeaderOnly} method never gets a later term than the one in which it began. A call keeps the election at shutdown
+     * as {@link #isLeader(String)} does, unless a reactive {@link LeaderOnly} method of the election is running.
      */
     public Optional<Term> term(String election) {
+        candidacy(election).ifPresent(Candidacy::markTermRead);
         return leaderTask(election).map(LeaderTask::term);
     }
 
@@ -153,7 +162,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     Optional<LeaderTask> leaderTask(String election) {
-        return Optional.ofNullable(candidacies.get(election)).flatMap(Candidacy::currentTask);
+        return candidacy(election).flatMap(Candidacy::currentTask);
     }
 
     @Override
