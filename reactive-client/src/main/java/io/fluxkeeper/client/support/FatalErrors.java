@@ -90,6 +90,12 @@ public final class FatalErrors {
         return recipe.contextWrite(Context.of(OWN_STRATEGY, true)).onErrorStop();
     }
 
+    /** Offers a failure of isolated work to the subscriber's {@code onErrorContinue}. Returns whether that has accepted it. */
+    public static boolean isContinued(Throwable failure, @Nullable Object value, ContextView subscriber) {
+        return subscriber.hasKey(STRATEGY)
+                && Operators.onNextError(value, ordinary(failure), Context.of(subscriber)) == null;
+    }
+
     private static boolean probeStrategy() {
         RuntimeException probe = new IllegalStateException("a test of Reactor's error strategy");
         Flux<Boolean> hasKey = Flux.deferContextual(context -> Flux.just(context.hasKey(STRATEGY)))

@@ -13,13 +13,14 @@ import io.fluxkeeper.client.recipe.work.FailureStreak;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.layout.QueueLayout;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -217,7 +218,8 @@ public final class SharedQueue<T> {
 
     /**
      * Like {@link #process}, but passes only the value, and a failure of the work also fails the returned stream. The stream
-     * first lets the other running work finish. Without a {@link #timeLimit}, it waits at most five minutes for that.
+     * first lets the other running work finish. Without a {@link #timeLimit}, it waits at most five minutes for that. With
+     * {@code onErrorContinue} downstream, the stream goes on instead, and the element is retried.
      */
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {
@@ -247,20 +249,23 @@ public final class SharedQueue<T> {
                     "a queue consumer needs a session, but this client was built withoutSession()"));
         }
         FailureStreak streak = new FailureStreak();
-        return Flux.defer(() -> {
+        return Flux.deferContextual(context -> {
             QueueConsumer consumer = new QueueConsumer(client.forRecipe(layout.path()), spec, rules, streak);
             consumer.drainWhen(drain);
             Flux<R> results = consumer.run(claim -> {
-                AtomicBoolean parsed = new AtomicBoolean();
+                AtomicReference<@Nullable Delivery<T>> parsed = new AtomicReference<>();
                 return consumer.<R>attempt(
                         claim,
                         data -> {
                             Delivery<T> delivery = delivery(client, claim, data);
-                            parsed.set(true);
+                            parsed.set(delivery);
                             return work.apply(delivery);
                         },
                         failure -> {
-                            if (failsWithWork && parsed.get()) {
+                            Delivery<T> delivery = parsed.get();
+                            if (failsWithWork
+                                    && delivery != null
+                                    && !FatalErrors.isContinued(failure, delivery.value(), context)) {
                                 consumer.failWhenIdle(failure);
                             }
                         });
