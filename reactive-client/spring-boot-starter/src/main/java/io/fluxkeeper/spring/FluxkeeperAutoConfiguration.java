@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -25,6 +26,11 @@ public final class FluxkeeperAutoConfiguration {
     @Bean
     ShutdownOrder fluxkeeperShutdownOrder(ConfigurableApplicationContext context, FluxkeeperProperties properties) {
         return new ShutdownOrder(context, properties.shutdownTimeout());
+    }
+
+    @Bean
+    static FailedStart fluxkeeperFailedStart(ConfigurableListableBeanFactory beans) {
+        return new FailedStart(beans);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -6,6 +6,7 @@ import io.fluxkeeper.spring.leader.Leadership;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -17,6 +18,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.util.StringUtils;
 
 /**
  * Places the stages of the clients' {@link Shutdown} in Spring's. Claiming stops when the context begins to close, and all work has
@@ -31,7 +33,9 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
     private final Duration stopMax;
     private volatile boolean running;
 
-    /** Empty until the context closes. */
+    private volatile boolean begun;
+
+    /** Empty until the shutdown begins. */
     private volatile List<Shutdown> shutdowns = List.of();
 
     ShutdownOrder(ConfigurableApplicationContext context, Duration stopMax) {
@@ -45,12 +49,27 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
         if (!event.getApplicationContext().equals(context)) {
             return;
         }
-        // A client without a bean definition was created elsewhere, and may outlive this context.
-        shutdowns = namesOf(FluxkeeperClient.class)
-                .filter(beans::containsBeanDefinition)
-                .filter(beans::containsSingleton)
-                .map(name ->
-                        beans.getBean(name, FluxkeeperClient.class).recipeHost().shutdown())
+        begin();
+        if (beans instanceof DefaultSingletonBeanRegistry registry) {
+            // Spring destroys the bean first that was registered last.
+            registry.registerDisposableBean(ShutdownOrder.class.getName() + ".work", () -> stopWork(registry));
+        }
+    }
+
+    /** Goes through the same stages if Spring destroys the beans without having announced it. */
+    void beforeDestruction(DefaultSingletonBeanRegistry registry) {
+        if (!begun) {
+            begin();
+            stopWork(registry);
+        }
+    }
+
+    private void begin() {
+        begun = true;
+        Stream<FluxkeeperClient> declared =
+                singletons(FluxkeeperClient.class, this::hasDestroyMethod); // any other may outlive this context
+        shutdowns = Stream.concat(singletons(ClientOwner.class, name -> true).map(ClientOwner::client), declared)
+                .map(client -> client.recipeHost().shutdown())
                 .toList();
         shutdowns.forEach(Shutdown::begin);
 
@@ -58,10 +77,15 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
         Stream.concat(namesOf(FluxkeeperClient.class), namesOf(Leadership.class))
                 .forEach(used ->
                         namesOf(Executor.class).forEach(executor -> beans.registerDependentBean(used, executor)));
-        if (beans instanceof DefaultSingletonBeanRegistry registry) {
-            // Spring destroys the bean first that was registered last.
-            registry.registerDisposableBean(ShutdownOrder.class.getName() + ".work", () -> stopWork(registry));
-        }
+    }
+
+    private boolean hasDestroyMethod(String name) {
+        return beans.containsBeanDefinition(name)
+                && StringUtils.hasLength(beans.getMergedBeanDefinition(name).getDestroyMethodName());
+    }
+
+    private <T> Stream<T> singletons(Class<T> type, Predicate<String> named) {
+        return namesOf(type).filter(beans::containsSingleton).filter(named).map(name -> beans.getBean(name, type));
     }
 
     private Stream<String> namesOf(Class<?> type) {

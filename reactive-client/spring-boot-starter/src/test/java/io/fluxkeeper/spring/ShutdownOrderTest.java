@@ -3,9 +3,11 @@ package io.fluxkeeper.spring;
 import static io.fluxkeeper.spring.Stage.PATIENCE;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
+import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.partition.Partitions;
@@ -24,6 +26,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,8 +35,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.reactivestreams.Publisher;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -268,19 +278,114 @@ class ShutdownOrderTest {
     }
 
     @Test
-    void workThatDoesNotStopLosesItsLockBeforeItsBeansAreDestroyed() {
-        use(stage.start(Database.class, "fluxkeeper.shutdown-timeout=200ms"));
-        start(
-                "lock",
-                Doing.OUTLASTING,
-                LOCK.withLock(client, fence -> Mono.never().doFirst(() -> events.add("lock begins"))));
+    void destroyMethodsKeepTheClientWhileWorkIsOverdueAndAnOverdueJobIsNotCommitted() {
+        use(stage.start(Database.class, "fluxkeeper.shutdown-timeout=1s"));
+        SharedQueue<Integer> queue = SharedQueue.of("/overdue", Integer.class);
+        queue.put(stage.client, 1).block(PATIENCE);
+        CompletableFuture<Integer> mayEnd = new CompletableFuture<>();
+        CompletableFuture<Integer> ended = new CompletableFuture<>();
+        Mono<Boolean> deaf = Work.blocking(() -> events.add("job begins") && ended.complete(mayEnd.join()));
+        start("job", Doing.OUTLASTING, queue.process(client, worker(Doing.OUTLASTING), taken -> deaf));
         application.getBean(Database.class).whileClosing = () -> {
-            awaitLine(LOCK, 0);
-            events.add("the lock is free");
+            mayEnd.complete(1);
+            ended.join();
         };
 
         close();
 
-        assertThat(events).containsExactly("lock begins", "database closes", "the lock is free");
+        assertThat(events).containsExactly("job begins", "database closes", "database has used a lock");
+        assertThat(queue.size(stage.client).block()).isOne();
     }
+
+    @Test
+    void aRetryDoesNotRestartWorkThatTheShutdownHasStopped() {
+        use(stage.start(Database.class));
+        DistributedLock busy = DistributedLock.of("/busy");
+        Lease lease = busy.acquire(stage.client).block(PATIENCE);
+        CompletableFuture<Void> streams = Mono.whenDelayError(
+                        LOCK.using(client, fence -> work("lock", Doing.OUTLASTING))
+                                .retry(2),
+                        Election.of("/retried")
+                                .lead(client, term -> work("election", Doing.OUTLASTING))
+                                .retry(2),
+                        busy.withLock(client, fence -> work("waiter", Doing.FINISHING))
+                                .retry(2))
+                .onErrorComplete()
+                .toFuture();
+        eventually(() -> assertThat(events).hasSize(2));
+        awaitLine(busy, 2);
+        application.getBean(Database.class).whileClosing = () -> {
+            lease.close();
+            streams.copy().orTimeout(PATIENCE.toSeconds() / 4, TimeUnit.SECONDS).join();
+        };
+
+        close();
+
+        assertThat(events).hasSize(6).endsWith("database closes", "database has used a lock");
+    }
+
+    @Test
+    void aFailedStartStopsTheWorkBeforeABeanIsDestroyed() {
+        SharedQueue<Integer> queue = SharedQueue.of("/failed-start", Integer.class);
+        queue.put(stage.client, 1).block(PATIENCE);
+        GenericApplicationContext context = contextWithStarter();
+        context.registerBean("database", Database.class, () -> {
+            client = context.getBean(FluxkeeperClient.class);
+            Database database = new Database(client);
+            events = database.events;
+            start(
+                    "job",
+                    Doing.FINISHING,
+                    queue.process(client, worker(Doing.FINISHING), taken -> work("job", Doing.FINISHING)));
+            return database;
+        });
+        context.registerBean("broken", Object.class, () -> {
+            throw new IllegalStateException("the port is in use");
+        });
+
+        assertThatThrownBy(context::refresh).hasRootCauseMessage("the port is in use");
+
+        assertThat(events).containsExactly("job begins", "job writes", "database closes", "database has used a lock");
+    }
+
+    @Test
+    void destroyingOneBeanBeginsNoShutdown() {
+        use(stage.start(Database.class));
+        CompletableFuture<Void> closing = client.closing().toFuture();
+
+        ((DefaultSingletonBeanRegistry) application.getBeanFactory())
+                .destroySingleton(application.getBeanNamesForType(Database.class)[0]);
+
+        assertThat(events).contains("database closes");
+        assertThat(closing).isNotDone();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "(inferred), true"})
+    void onlyAClientThatTheContextClosesIsShutDown(String destroyMethod, boolean shutDown) {
+        FluxkeeperClient own =
+                FluxkeeperClient.builder().addresses(stage.address()).connect().block(PATIENCE);
+        CompletableFuture<Void> closing = own.closing().toFuture();
+        AtomicBoolean begunBeforeTheBeans = new AtomicBoolean();
+        GenericApplicationContext context = contextWithStarter();
+        context.registerBean(FluxkeeperClient.class, () -> own, bean -> bean.setDestroyMethodName(destroyMethod));
+        context.registerBean(DisposableBean.class, () -> () -> begunBeforeTheBeans.set(closing.isDone()));
+        context.refresh();
+
+        context.close();
+
+        own.close().block(PATIENCE);
+        assertThat(begunBeforeTheBeans.get()).isEqualTo(shutDown);
+    }
+
+    private static GenericApplicationContext contextWithStarter() {
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        TestPropertyValues.of("fluxkeeper.addresses=" + stage.address(), "fluxkeeper.shutdown-timeout=" + PATIENCE)
+                .applyTo(context);
+        context.register(ClientOnly.class);
+        return context;
+    }
+
+    @ImportAutoConfiguration(FluxkeeperAutoConfiguration.class)
+    static class ClientOnly {}
 }

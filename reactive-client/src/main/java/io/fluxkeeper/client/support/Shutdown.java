@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -21,6 +22,9 @@ import reactor.core.publisher.Sinks;
  */
 public final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+
+    /** Delays the failure of a recipe that starts too late. Otherwise {@code retry()} would spin on the closing thread. */
+    public static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final Supplier<Duration> sessionTimeout;
     private final Runnable closeSession;
@@ -47,6 +51,13 @@ public final class Shutdown {
     /** The failure of a recipe that the application's shutdown has stopped while the session is still open. */
     public static ClientClosedException stopped() {
         return new ClientClosedException("the application is shutting down", null);
+    }
+
+    /** Keeps a recipe that the shutdown has stopped from starting again when it is resubscribed to, for example by {@code retry}. */
+    public <T> Flux<T> staysStopped(Flux<T> recipe) {
+        AtomicBoolean stopped = new AtomicBoolean();
+        return Flux.defer(() -> stopped.get() ? Mono.delay(RETRY_DELAY).then(Mono.<T>error(Shutdown::stopped)) : recipe)
+                .doOnError(ClientClosedException.class, failure -> stopped.set(hasBegun));
     }
 
     /**
@@ -103,16 +114,13 @@ public final class Shutdown {
     }
 
     /**
-     * Cancels the work that is running after {@link #awaitJobs}, and blocks until it has stopped. The session stays open, and new work
-     * may take locks. If the work has not stopped in time, closes the session instead, so that the work's fenced writes are rejected.
+     * Cancels the work that is running after {@link #awaitJobs}, and blocks until it has stopped or the time is up. The session stays
+     * open, and new work may take locks.
      */
     public void stopWork(Duration stopMax) {
         awaitJobs();
-        Mono<Void> giveUp = overdue(stopMax, Shutdown::exitTimer).doOnSuccess(late -> {
-            closing.set(true);
-            closeSession.run();
-        });
-        Mono.firstWithSignal(work.runRegistered(), giveUp).block();
+        Mono.firstWithSignal(work.runRegistered(), overdue(stopMax, Shutdown::exitTimer))
+                .block();
     }
 
     /** Goes through the remaining stages, and waits up to the session timeout for cancelled work. Only the first call has an effect. */
@@ -165,7 +173,7 @@ public final class Shutdown {
     private static Mono<Void> overdue(Duration stopMax, Function<Duration, Mono<?>> timer) {
         return timer.apply(stopMax)
                 .doOnNext(late -> LOG.warn(
-                        "running recipes did not stop within {} ms; closing the client anyway. If their cleanup needs more"
+                        "running recipes did not stop within {} ms; the shutdown goes on. If their cleanup needs more"
                                 + " time, see reactive-client/docs/client.md#closing",
                         stopMax.toMillis()))
                 .then();

@@ -59,10 +59,11 @@ public final class Election {
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> lead(FluxkeeperClient client, Function<Term, ? extends Publisher<? extends T>> work) {
-        return Flux.defer(() -> {
+        Flux<T> terms = Flux.defer(() -> {
             AtomicBoolean again = new AtomicBoolean();
             return Flux.defer(() -> term(client, work, again)).repeat(again::get);
         });
+        return client.recipeHost().shutdown().staysStopped(terms);
     }
 
     /**

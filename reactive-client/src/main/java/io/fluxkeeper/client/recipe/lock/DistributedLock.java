@@ -48,18 +48,21 @@ public final class DistributedLock {
 
     /**
      * Acquires the lock, runs the work to its end, releases the lock, and then emits the work's result. A caller that cancels stops
-     * waiting for the lock, but work that has begun goes on and keeps the lock. A shutdown waits for it too. Only the loss of the
-     * lease cancels the work, and the result then fails with {@link LeaseLostException}.
+     * waiting for the lock, but work that has begun goes on and keeps the lock. Only the loss of the lease cancels the work, and
+     * the result then fails with {@link LeaseLostException}. The {@code timeLimit} of a job that has called this method does not cancel it.
+     *
+     * <p>A shutdown waits for the work only up to its limit, and then closes the session. The next holder can then overlap with code
+     * that is still running, whose fenced writes are rejected.
      *
      * @param work is called on the client's event loop and must not block there; it may switch to another scheduler
      */
     public <T> Mono<T> withLock(FluxkeeperClient client, Function<Fence, ? extends Mono<? extends T>> work) {
-        return FatalErrors.guard(Mono.create(caller -> {
+        Mono<T> locked = Mono.create(caller -> {
             DetachedWork<T> detached = new DetachedWork<>(client, spec, caller);
             HeldLocks outer = HeldLocks.of(caller.contextView(), spec);
-            detached.subscribe(FatalErrors.isolate(
-                    this.<T>using(client, fence -> detached.begin(work, fence), outer, AtShutdown.AWAIT)));
-        }));
+            detached.subscribe(using(client, fence -> detached.begin(work, fence), outer, AtShutdown.AWAIT));
+        });
+        return FatalErrors.guard(Mono.fromDirect(client.recipeHost().shutdown().staysStopped(locked.flux())));
     }
 
     /**
@@ -71,8 +74,9 @@ public final class DistributedLock {
      * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
-        return Flux.deferContextual(
+        Flux<T> locked = Flux.deferContextual(
                 context -> using(client, work, HeldLocks.of(context, spec), AtShutdown.CANCEL_AND_FAIL));
+        return client.recipeHost().shutdown().staysStopped(locked);
     }
 
     private <T> Flux<T> using(
@@ -82,7 +86,7 @@ public final class DistributedLock {
             AtShutdown atShutdown) {
         return Flux.usingWhen(
                 acquire(client),
-                lease -> lease.run(work, outer, atShutdown),
+                lease -> FatalErrors.isolate(lease.<T>run(work, outer, atShutdown)),
                 Lease::release,
                 (lease, failure) -> {
                     // The client may be disconnected, so report the failure without waiting for the release.

@@ -16,6 +16,7 @@ import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkerAssignment;
+import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -120,6 +121,7 @@ public final class Partitions {
                 : holding.leaving().then(Mono.delay(worker.grace())).then();
         return holding.scope()
                 .<T>run(() -> work.apply(holding), Mono.firstWithSignal(holding.over(), leave))
+                .as(FatalErrors::isolate)
                 .doFinally(end -> holding.scope().stopped().subscribe(null, null, holding::release));
     }
 

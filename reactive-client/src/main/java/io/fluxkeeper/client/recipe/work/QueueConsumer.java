@@ -57,9 +57,6 @@ public final class QueueConsumer {
     /** How long the client's close waits for running work by default, unless the session timeout is short. Callers often allow 5 s. */
     private static final Duration CLOSE_GRACE = Duration.ofSeconds(3);
 
-    /** Delays the failure of a consumer that starts on a closed client. Otherwise {@code retry()} would spin on the closing thread. */
-    private static final Duration CLOSED_DELAY = Duration.ofMillis(100);
-
     private final FluxkeeperClient client;
     private final ConsumerSpec spec;
     private final RetryRules rules;
@@ -126,7 +123,7 @@ public final class QueueConsumer {
     }
 
     private <R> Mono<R> failIfClosing() {
-        Mono<Long> delay = startedAfterClose ? Mono.delay(CLOSED_DELAY) : Mono.empty();
+        Mono<Long> delay = startedAfterClose ? Mono.delay(Shutdown.RETRY_DELAY) : Mono.empty();
         if (!closing) {
             return Mono.empty();
         }

@@ -7,11 +7,19 @@ import static io.fluxkeeper.testing.simulated.Jobs.fill;
 import static io.fluxkeeper.testing.simulated.Jobs.numbers;
 import static io.fluxkeeper.testing.simulated.Jobs.simulate;
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.task.Progress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** What a subscriber adds downstream never changes a job's outcome. */
 class JobSubscriberTest {
@@ -43,6 +51,43 @@ class JobSubscriberTest {
                     RUN.work(client, WORKER, task -> failOnZero(task.input())).onErrorContinue((failure, value) -> {}));
 
             assertThat(ensemble.await(RUN.progress(client).next())).isEqualTo(new Progress(2, 1, 1));
+        });
+    }
+
+    @Test
+    void onErrorContinueKeepsConsumeGoingAndIsToldOfTheFailedElement() {
+        simulate((ensemble, client) -> {
+            ensemble.await(fill(client, 3));
+            List<Object> skipped = new ArrayList<>();
+
+            Flux<Integer> results = QUEUE.attempts(1)
+                    .consume(client, 1, JobSubscriberTest::failOnZero)
+                    .onErrorContinue(ArithmeticException.class, (failure, value) -> skipped.add(value));
+
+            assertThat(ensemble.await(results.take(ofMinutes(1)).count())).isEqualTo(2);
+            assertThat(skipped).containsExactly(0);
+            assertThat(ensemble.await(QUEUE.failed(client).count())).isOne();
+        });
+    }
+
+    @Test
+    void onErrorContinueDoesNotReachTheWorkOfALockElectionOrPartition() {
+        simulate((ensemble, client) -> {
+            List<String> credits = new ArrayList<>();
+            Function<String, Mono<Boolean>> transfer =
+                    recipe -> failOnZero(0).then(Mono.fromSupplier(() -> credits.add(recipe)));
+
+            for (Flux<Boolean> recipe : List.<Flux<Boolean>>of(
+                    DistributedLock.of("/lock").using(client, fence -> transfer.apply("lock")),
+                    Election.of("/election").lead(client, term -> transfer.apply("election")),
+                    Partitions.of("/partitions", 1).work(client, WORKER, held -> transfer.apply("partition")))) {
+                ensemble.await(recipe.onErrorContinue((failure, value) -> {})
+                        .onErrorComplete(ArithmeticException.class)
+                        .take(ofSeconds(2))
+                        .then());
+            }
+
+            assertThat(credits).isEmpty();
         });
     }
 
