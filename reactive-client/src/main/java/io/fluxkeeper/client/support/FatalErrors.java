@@ -85,7 +85,10 @@ public final class FatalErrors {
                         (thrown, value) -> {});
     }
 
-    /** Keeps a subscriber's {@code onErrorContinue} from reaching the work, whose failure it would turn into success. */
+    /**
+     * Keeps a subscriber's {@code onErrorContinue} from reaching the work, whose failure it would turn into success. It must follow
+     * every operator of the recipe that supports {@code onErrorContinue}, such as the {@code flatMap} that subscribes to the work.
+     */
     public static <T> Flux<T> isolate(Flux<T> recipe) {
         return recipe.contextWrite(Context.of(OWN_STRATEGY, true)).onErrorStop();
     }

@@ -102,7 +102,8 @@ public final class Partitions {
                 .doOnNext(Partitions::releaseIfNotStarted)
                 .ofType(PartitionEvent.Gained.class)
                 .onBackpressureBuffer(WAITING_ROUNDS_MAX * count)
-                .flatMap(gained -> whileHeld(gained.holding(), worker, work), Math.min(count, worker.concurrency()));
+                .flatMap(gained -> whileHeld(gained.holding(), worker, work), Math.min(count, worker.concurrency()))
+                .as(FatalErrors::isolate);
     }
 
     private static void releaseIfNotStarted(PartitionEvent event) {
@@ -121,7 +122,6 @@ public final class Partitions {
                 : holding.leaving().then(Mono.delay(worker.grace())).then();
         return holding.scope()
                 .<T>run(() -> work.apply(holding), Mono.firstWithSignal(holding.over(), leave))
-                .as(FatalErrors::isolate)
                 .doFinally(end -> holding.scope().stopped().subscribe(null, null, holding::release));
     }
 

@@ -12,12 +12,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.task.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -88,6 +92,34 @@ class JobSubscriberTest {
             }
 
             assertThat(credits).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"partition", "election", "lock", "withLock", "semaphore"})
+    void onErrorContinueDoesNotSwallowTheFailureOfTheWork(String name) {
+        simulate((ensemble, client) -> {
+            Mono<Integer> work = failOnZero(0).next().delaySubscription(ofSeconds(1));
+            Publisher<Integer> recipe = switch (name) {
+                case "partition" -> Partitions.of("/partitions", 1).work(client, WORKER, held -> work);
+                case "election" -> Election.of("/election").lead(client, term -> work);
+                case "lock" -> DistributedLock.of("/lock").using(client, fence -> work);
+                case "withLock" -> DistributedLock.of("/lock").withLock(client, fence -> work);
+                default ->
+                    DistributedLock.of(LockSpec.permits("/permits", 1, 2)).using(client, fence -> work);
+            };
+            List<Throwable> failures = new ArrayList<>();
+
+            // The second subscription fails only if the first has released what it held.
+            Flux.from(recipe)
+                    .onErrorContinue((failure, value) -> {})
+                    .doOnError(failures::add)
+                    .retry(1)
+                    .onErrorComplete()
+                    .subscribe();
+            ensemble.runFor(ofSeconds(20));
+
+            assertThat(failures).hasSize(2).hasOnlyElementsOfType(ArithmeticException.class);
         });
     }
 
