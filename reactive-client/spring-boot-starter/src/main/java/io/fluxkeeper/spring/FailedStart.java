@@ -1,6 +1,7 @@
 package io.fluxkeeper.spring;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperConnection;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -28,7 +29,7 @@ final class FailedStart implements BeanPostProcessor, PriorityOrdered {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (order == null
-                && bean instanceof FluxkeeperClient
+                && (bean instanceof FluxkeeperClient || bean instanceof FluxkeeperConnection)
                 && beans instanceof DefaultSingletonBeanRegistry registry) {
             ShutdownOrder created = beans.getBean(ShutdownOrder.class);
             order = created;

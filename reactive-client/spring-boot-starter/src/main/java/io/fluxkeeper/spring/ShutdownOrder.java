@@ -1,6 +1,7 @@
 package io.fluxkeeper.spring;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperConnection;
 import io.fluxkeeper.client.support.Shutdown;
 import io.fluxkeeper.spring.leader.Leadership;
 import java.time.Duration;
@@ -66,15 +67,20 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
 
     private void begin() {
         begun = true;
-        Stream<FluxkeeperClient> declared =
-                singletons(FluxkeeperClient.class, this::hasDestroyMethod); // any other may outlive this context
-        shutdowns = Stream.concat(singletons(ClientOwner.class, name -> true).map(ClientOwner::client), declared)
+        // A client that this context does not close may outlive it.
+        shutdowns = Stream.of(
+                        singletons(ClientOwner.class, name -> true).map(ClientOwner::client),
+                        singletons(FluxkeeperClient.class, this::hasDestroyMethod),
+                        singletons(FluxkeeperConnection.class, this::isAutoClosed)
+                                .map(FluxkeeperConnection::client))
+                .flatMap(clients -> clients)
                 .map(client -> client.recipeHost().shutdown())
                 .toList();
         shutdowns.forEach(Shutdown::begin);
 
         // Spring does not know that the jobs of its executors hold locks of the client's session.
-        Stream.concat(namesOf(FluxkeeperClient.class), namesOf(Leadership.class))
+        Stream.of(FluxkeeperClient.class, FluxkeeperConnection.class, Leadership.class)
+                .flatMap(this::namesOf)
                 .forEach(used ->
                         namesOf(Executor.class).forEach(executor -> beans.registerDependentBean(used, executor)));
     }
@@ -82,6 +88,12 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
     private boolean hasDestroyMethod(String name) {
         return beans.containsBeanDefinition(name)
                 && StringUtils.hasLength(beans.getMergedBeanDefinition(name).getDestroyMethodName());
+    }
+
+    /** Spring closes an {@link AutoCloseable} unless its destroy method is set to the empty name. */
+    private boolean isAutoClosed(String name) {
+        return beans.containsBeanDefinition(name)
+                && !"".equals(beans.getMergedBeanDefinition(name).getDestroyMethodName());
     }
 
     private <T> Stream<T> singletons(Class<T> type, Predicate<String> named) {

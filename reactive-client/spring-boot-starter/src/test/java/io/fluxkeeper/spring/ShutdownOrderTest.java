@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperConnection;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
@@ -376,6 +377,39 @@ class ShutdownOrderTest {
 
         own.close().block(PATIENCE);
         assertThat(begunBeforeTheBeans.get()).isEqualTo(shutDown);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false, false", "(inferred), false, true", ", false, true", ", true, true"})
+    void theClientOfAConnectionThatTheContextClosesIsShutDown(
+            String destroyMethod, boolean startFails, boolean shutDown) {
+        try (FluxkeeperConnection own =
+                FluxkeeperClient.builder().addresses(stage.address()).open()) {
+            client = own.client();
+            events = new CopyOnWriteArrayList<>();
+            SharedQueue<Integer> queue = SharedQueue.of("/connection-" + destroyMethod + startFails, Integer.class);
+            queue.put(client, 1).block(PATIENCE);
+            start(
+                    "job",
+                    Doing.FINISHING,
+                    queue.process(client, worker(Doing.FINISHING), taken -> work("job", Doing.FINISHING)));
+            GenericApplicationContext context = contextWithStarter();
+            context.registerBean(
+                    FluxkeeperConnection.class, () -> own, bean -> bean.setDestroyMethodName(destroyMethod));
+            context.registerBean(DisposableBean.class, () -> () -> events.add("bean closes"));
+
+            if (startFails) {
+                context.registerBean("broken", Object.class, () -> {
+                    throw new IllegalStateException("the port is in use");
+                });
+                assertThatThrownBy(context::refresh).hasRootCauseMessage("the port is in use");
+            } else {
+                context.refresh();
+                context.close();
+            }
+
+            assertThat(events).startsWith("job begins", shutDown ? "job writes" : "bean closes");
+        }
     }
 
     private static GenericApplicationContext contextWithStarter() {
