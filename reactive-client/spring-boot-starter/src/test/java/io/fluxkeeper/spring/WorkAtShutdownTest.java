@@ -146,6 +146,11 @@ class WorkAtShutdownTest {
         void run() {
             // only joins the election
         }
+
+        @LeaderOnly
+        Flux<Integer> stream(Flux<Integer> work) {
+            return work;
+        }
     }
 
     @ImportAutoConfiguration(TaskExecutionAutoConfiguration.class)
@@ -162,6 +167,41 @@ class WorkAtShutdownTest {
 
         assertKeptDuringShutdown(
                 application, application.getBean(Candidate.class).executor(), "/leaders/shop/default", Runnable::run);
+    }
+
+    private static ConfigurableApplicationContext startLeader() {
+        ConfigurableApplicationContext application = stage.start(Candidate.class);
+        eventually(() ->
+                assertThat(application.getBean(Leadership.class).officesLed()).isNotEmpty());
+        return application;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void readingTheTermBesideAGuardedStreamKeepsTheLeadership(boolean inItsSubscriber) {
+        ConfigurableApplicationContext application = startLeader();
+        Leadership leadership = application.getBean(Leadership.class);
+        application.getBean(Guarded.class).stream(Flux.just(1).concatWith(Mono.never()))
+                .filter(first -> inItsSubscriber)
+                .onErrorComplete()
+                .subscribe(first -> leadership.term("default"));
+        if (!inItsSubscriber) {
+            assertThat(leadership.term("default")).isPresent();
+        }
+
+        assertKeptDuringShutdown(
+                application, application.getBean(Candidate.class).executor(), "/leaders/shop/default", Runnable::run);
+    }
+
+    @Test
+    void onErrorContinueDoesNotReachAGuardedMethod() {
+        Flux<Integer> guarded =
+                startLeader().getBean(Guarded.class).stream(Flux.just(0, 1).map(n -> 1 / n));
+
+        assertThat(guarded.onErrorContinue((failure, value) -> {}).then().toFuture())
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withCauseInstanceOf(ArithmeticException.class);
     }
 
     @Test

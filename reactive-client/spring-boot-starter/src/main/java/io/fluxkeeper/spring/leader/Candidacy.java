@@ -97,14 +97,16 @@ final class Candidacy {
     void markUsedDirectly() {
         if (!usedDirectly
                 && currentTask().filter(LeaderTask::runsOnCurrentThread).isEmpty()) {
-            usedDirectly = true;
+            synchronized (this) {
+                usedDirectly = true;
+            }
         }
     }
 
-    /** A reactive {@link LeaderOnly} method may ask for its term on any thread, so a call while one runs is taken to be its own. */
-    void markTermRead() {
-        LeaderTask task = latest;
-        if (task == null || !task.runsPublisher()) {
+    /** Only the thread proves that a read is a guarded method's own. On any other thread, it may be that of another job. */
+    void markRead() {
+        if (!usedDirectly
+                && currentTask().filter(LeaderTask::startsOnCurrentThread).isEmpty()) {
             markUsedDirectly();
         }
     }
@@ -122,11 +124,19 @@ final class Candidacy {
                 .ifPresentOrElse(
                         task -> Schedulers.boundedElastic().schedule(() -> {
                             task.awaitIdle(blockingDeadline, monoDeadline);
-                            if (!usedDirectly) {
-                                leave();
-                            }
+                            leaveUnlessUsedDirectly();
                         }),
                         this::leave);
+    }
+
+    private void leaveUnlessUsedDirectly() {
+        synchronized (this) { // a concurrent reader either keeps the election or finds no term
+            if (usedDirectly) {
+                return;
+            }
+            joined = false;
+        }
+        leave();
     }
 
     private void leave() {

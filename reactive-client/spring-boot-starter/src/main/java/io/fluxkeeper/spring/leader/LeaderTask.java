@@ -2,18 +2,21 @@ package io.fluxkeeper.spring.leader;
 
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.client.support.FatalErrors;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
+import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -36,8 +39,8 @@ final class LeaderTask {
     /** The number of running {@link LeaderOnly} methods that return a {@code Mono}. Guarded by this. */
     private int monos;
 
-    /** The number of running {@link LeaderOnly} methods that return any publisher. */
-    private final AtomicInteger publishers = new AtomicInteger();
+    /** The threads that are starting a reactive {@link LeaderOnly} method, which has not signalled yet. One entry per subscription. */
+    private final Map<Object, Thread> starting = new ConcurrentHashMap<>();
 
     private volatile boolean termEnded;
 
@@ -63,8 +66,8 @@ final class LeaderTask {
         return !working.isEmpty();
     }
 
-    boolean runsPublisher() {
-        return publishers.get() > 0;
+    boolean startsOnCurrentThread() {
+        return starting.containsValue(Thread.currentThread());
     }
 
     synchronized boolean runsOnCurrentThread() {
@@ -137,9 +140,8 @@ final class LeaderTask {
      */
     <T> Flux<T> guard(Flux<T> work) {
         AtomicBoolean done = new AtomicBoolean();
-        return work.contextWrite(context -> context.put(WorkScope.class, scope))
-                .doFirst(publishers::incrementAndGet)
-                .doFinally(end -> publishers.decrementAndGet())
+        return trackStart(FatalErrors.isolate(work))
+                .contextWrite(context -> context.put(WorkScope.class, scope))
                 .doOnComplete(() -> done.set(true))
                 .takeUntilOther(ended.asMono())
                 .concatWith(Mono.defer(() -> done.get()
@@ -147,6 +149,22 @@ final class LeaderTask {
                         : Mono.error(new CancellationException(
                                 "@LeaderOnly method cancelled: this instance lost leadership (" + term.fence()
                                         + ")"))));
+    }
+
+    /** The start ends with the first signal at the latest, because the subscriber's code then runs on the same thread. */
+    private <T> Flux<T> trackStart(Flux<T> work) {
+        return new Flux<>() {
+            @Override
+            public void subscribe(CoreSubscriber<? super T> subscriber) {
+                Object start = new Object();
+                starting.put(start, Thread.currentThread());
+                try {
+                    work.doOnEach(signal -> starting.remove(start)).hide().subscribe(subscriber);
+                } finally {
+                    starting.remove(start);
+                }
+            }
+        };
     }
 
     /** As {@link #guard}, for work that is expected to finish, so that {@link #awaitIdle} waits for it. */

@@ -131,21 +131,22 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     /**
-     * Whether this instance is the leader of the named election; false if this instance is not a candidate. A call outside a
-     * {@code void} {@link LeaderOnly} method keeps the election at shutdown, as {@link #standFor} does.
+     * Whether this instance is the leader of the named election; false if this instance is not a candidate. A call keeps the
+     * election at shutdown, as {@link #standFor} does, unless a {@link LeaderOnly} method of the election makes it on the thread that
+     * calls or subscribes to the method, before the method's first signal.
      */
     public boolean isLeader(String election) {
-        candidacy(election).ifPresent(Candidacy::markUsedDirectly);
+        candidacy(election).ifPresent(Candidacy::markRead);
         return leaderTask(election).isPresent();
     }
 
     /**
      * The current term, for fencing writes or resigning; empty unless this instance is the leader. A {@code void}
      * {@link LeaderOnly} method never gets a later term than the one in which it began. A call keeps the election at shutdown
-     * as {@link #isLeader(String)} does, unless a reactive {@link LeaderOnly} method of the election is running.
+     * as {@link #isLeader(String)} does, so a reactive method should take its term at its start.
      */
     public Optional<Term> term(String election) {
-        candidacy(election).ifPresent(Candidacy::markTermRead);
+        candidacy(election).ifPresent(Candidacy::markRead);
         return leaderTask(election).map(LeaderTask::term);
     }
 
