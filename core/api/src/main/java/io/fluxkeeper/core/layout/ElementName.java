@@ -81,6 +81,16 @@ public final class ElementName {
         return first + avoidance.text() + FAILURES + (failures + 1);
     }
 
+    /** The element's name before its first failure. */
+    public static String original(String name) {
+        if (failures(name) == 0) {
+            return name;
+        }
+        String first = Avoidance.removeFrom(name.substring(0, name.lastIndexOf(FAILURES)));
+        int czxidAt = first.lastIndexOf('-');
+        return czxidAt < 0 ? first : first.substring(0, czxidAt);
+    }
+
     /** Returns the name under which an element waits for the retry that a consumer has asked for. */
     public static String forRetry(RecipeOperation.Finish retry, Zxid created, String consumer, long nowMillis) {
         long due = nowMillis + retry.delayMillis();

@@ -9,7 +9,7 @@ import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.work.Claim;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
 import io.fluxkeeper.client.recipe.work.DeadLetters;
-import io.fluxkeeper.client.recipe.work.FailureStreak;
+import io.fluxkeeper.client.recipe.work.FailingJobs;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
@@ -248,9 +248,9 @@ public final class SharedQueue<T> {
             return Flux.error(new IllegalArgumentException(
                     "a queue consumer needs a session, but this client was built withoutSession()"));
         }
-        FailureStreak streak = new FailureStreak();
+        FailingJobs failing = new FailingJobs();
         return Flux.deferContextual(context -> {
-            QueueConsumer consumer = new QueueConsumer(client.forRecipe(layout.path()), spec, rules, streak);
+            QueueConsumer consumer = new QueueConsumer(client.forRecipe(layout.path()), spec, rules, failing);
             consumer.drainWhen(drain);
             Flux<R> results = consumer.run(claim -> {
                 AtomicReference<@Nullable Delivery<T>> parsed = new AtomicReference<>();

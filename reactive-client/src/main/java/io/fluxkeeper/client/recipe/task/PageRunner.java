@@ -16,7 +16,7 @@ import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.work.BackPressure;
 import io.fluxkeeper.client.recipe.work.CommitWrites;
-import io.fluxkeeper.client.recipe.work.FailureStreak;
+import io.fluxkeeper.client.recipe.work.FailingJobs;
 import io.fluxkeeper.client.recipe.work.JobFailures;
 import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.support.FatalErrors;
@@ -48,7 +48,7 @@ final class PageRunner {
     private final TaskWorker<?, ?> worker;
     private final Holding page;
     private final JobFailures failures;
-    private final FailureStreak streak;
+    private final FailingJobs failing;
     private final BackPressure backPressure;
     private final String path;
     private final int first;
@@ -66,13 +66,13 @@ final class PageRunner {
             RetryRules rules,
             TaskWorker<?, ?> worker,
             Holding page,
-            FailureStreak streak,
+            FailingJobs failing,
             BackPressure backPressure) {
         this.run = run;
         this.rules = rules;
         this.worker = worker;
         this.page = page;
-        this.streak = streak;
+        this.failing = failing;
         this.backPressure = backPressure;
         this.failures = new JobFailures(run.client(), run.layout().run(), rules);
         this.path = run.layout().state(page.partition());
@@ -138,7 +138,7 @@ final class PageRunner {
                                 version,
                                 multi -> writes.addTo(multi).addAll(List.of(result)))
                         .retryWhen(backPressure.ofCommit(describe(task), this::isTheTasksFault, Mono.never()))
-                        .doOnNext(done -> streak.succeeded())
+                        .doOnNext(done -> failing.succeeded(describe(task)))
                         .onErrorResume(this::isTheTasksFault, why -> fail(task, state, version, why)))
                 .onErrorResume(why -> Mono.just(fail(task, state, version, why)))
                 .flatMap(outcome -> outcome);
@@ -172,8 +172,10 @@ final class PageRunner {
         }
         int failed = state.failuresOf(task) + 1;
         String reason = failures.report(describe(task), failed, why);
-        if (!forbidden) {
-            dueMillis.put(task, nowMillis() + streak.failed(describe(task), rules, failed));
+        if (forbidden) {
+            failing.gaveUp(describe(task));
+        } else {
+            dueMillis.put(task, nowMillis() + failing.failed(describe(task), rules, failed));
         }
         return write(
                 failures.isLast(failed, why) ? state.withPermanentFailure(task, reason) : state.withFailure(task),

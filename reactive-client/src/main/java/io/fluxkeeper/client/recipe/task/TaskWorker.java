@@ -7,7 +7,7 @@ import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.BackPressure;
 import io.fluxkeeper.client.recipe.work.ConsumerSpec;
-import io.fluxkeeper.client.recipe.work.FailureStreak;
+import io.fluxkeeper.client.recipe.work.FailingJobs;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.client.recipe.work.RetryRules;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
@@ -31,7 +31,7 @@ final class TaskWorker<I, R> {
     private final Function<? super Task<I>, ? extends Publisher<? extends R>> work;
 
     private final BusySlots slots;
-    private final FailureStreak streak = new FailureStreak();
+    private final FailingJobs failing = new FailingJobs();
     private final BackPressure backPressure = new BackPressure();
 
     /** Positive while this worker takes tasks. */
@@ -83,7 +83,7 @@ final class TaskWorker<I, R> {
 
     private Mono<Void> consume(Run run, RetryRules rules) {
         QueueConsumer consumer = new QueueConsumer(
-                run.client(), ConsumerSpec.ofRun(run.layout().run(), run.queue(), worker), rules, streak);
+                run.client(), ConsumerSpec.ofRun(run.layout().run(), run.queue(), worker), rules, failing);
         consumer.drainWhen(drain.asMono());
         return whileConsuming(
                 run,
@@ -109,7 +109,7 @@ final class TaskWorker<I, R> {
                 .work(
                         run.client(),
                         worker.concurrency(concurrency).drainWhen(drain.asMono()),
-                        page -> new PageRunner(run, rules, this, page, streak, backPressure)
+                        page -> new PageRunner(run, rules, this, page, failing, backPressure)
                                 .run(new InputPages<>(run, inputs)));
         // A finished page stays idle, so the worker joins anew when retryFailed has reopened tasks.
         AtomicInteger failed = new AtomicInteger(Integer.MAX_VALUE);

@@ -1,9 +1,12 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.queue.QueueFullException;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -25,6 +28,18 @@ public final class BackPressure {
     public static boolean isCauseOf(Throwable failure) {
         return JobFailures.hasCause(
                 failure, cause -> cause instanceof QueueFullException || QuotaWait.isExceeded(cause));
+    }
+
+    /** Whether the write that has found no room was a write to this queue. */
+    static boolean isIn(ZnodePath queue, Throwable full) {
+        return JobFailures.hasCause(full, cause -> (pathOf(cause) + "/").startsWith(queue + "/"));
+    }
+
+    private static String pathOf(Throwable full) {
+        if (full instanceof QueueFullException queue) {
+            return queue.path();
+        }
+        return full instanceof RefusedException refused ? Objects.requireNonNullElse(refused.path(), "") : "";
     }
 
     /**
@@ -49,11 +64,7 @@ public final class BackPressure {
 
     /** Completes when work that has found no room may run again. It ignores {@code retryDelay}, which may be zero. */
     public Mono<Void> beforeRestart(Object job, Throwable full, long starts) {
-        return pause(job, full, restartMillis(starts));
-    }
-
-    static long restartMillis(long starts) {
-        return RetryRules.doubled(RetryRules.USUAL_DELAY, starts - 1, RetryRules.GROWN_DELAY_MAX);
+        return pause(job, full, RetryRules.doubled(RetryRules.USUAL_DELAY, starts - 1, RetryRules.GROWN_DELAY_MAX));
     }
 
     private Mono<Void> pause(Object job, Throwable full, long millis) {

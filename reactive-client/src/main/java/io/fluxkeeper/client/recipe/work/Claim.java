@@ -14,6 +14,7 @@ import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.WorkThreads;
+import io.fluxkeeper.core.layout.ElementName;
 import io.fluxkeeper.core.protocol.ClaimId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -116,6 +117,11 @@ public final class Claim {
 
     public ZnodePath path() {
         return path;
+    }
+
+    /** Identifies the job across its retries, each of which renames the element. */
+    String job() {
+        return failures() == 0 ? path.value() : source.spec.queue().ready() + "/" + ElementName.original(name());
     }
 
     public int failures() {

@@ -62,7 +62,7 @@ public final class QueueConsumer {
     private final RetryRules rules;
     private final CrashGuard crashes;
     private final JobFailures failures;
-    private final FailureStreak streak;
+    private final FailingJobs failing;
     private final BackPressure backPressure = new BackPressure();
     private final Slots slots;
     private final Shutdown shutdown;
@@ -84,9 +84,9 @@ public final class QueueConsumer {
     private volatile boolean closing;
     private volatile boolean startedAfterClose;
 
-    /** @param streak outlives this consumer, so that resubscribing after a failure does not reset it */
-    public QueueConsumer(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules, FailureStreak streak) {
-        this.streak = streak;
+    /** @param failing outlives this consumer, so that resubscribing after a failure does not reset it */
+    public QueueConsumer(FluxkeeperClient client, ConsumerSpec spec, RetryRules rules, FailingJobs failing) {
+        this.failing = failing;
         this.client = client;
         this.spec = spec;
         this.rules = rules;
@@ -102,7 +102,7 @@ public final class QueueConsumer {
                 .flatMap(
                         claim -> handle(claim, handler)
                                 .concatWith(Mono.defer(() -> pause).then(Mono.empty())),
-                        spec.concurrency() + Slots.WAITING_MAX)
+                        slots.claimsMax())
                 .concatWith(Mono.fromSupplier(failure::get).flatMap(Mono::error))
                 .concatWith(Mono.defer(this::failIfClosing))
                 .doFirst(this::open)
@@ -222,7 +222,7 @@ public final class QueueConsumer {
                 .onErrorResume(QuotaWait::isExceeded, full -> commitWhenThereIsRoom(claim, full))
                 .doOnSuccess(done -> {
                     failuresInARow.set(0);
-                    streak.succeeded();
+                    failing.succeeded(claim.job());
                 });
         return results.isEmpty()
                 ? removed.then(Mono.empty())
@@ -249,9 +249,10 @@ public final class QueueConsumer {
                 .then(Mono.defer(() -> failure.get() == null ? Mono.empty() : Mono.error(new Claim.Lost())));
     }
 
-    /** A full quota may concern no other job, so the others go on. Fails with {@code full} if too many jobs are waiting. */
+    /** A full quota may concern no other job, so the others go on. */
     private Mono<Void> waitForRoom(Claim claim, Throwable full, Mono<Void> wait) {
-        return slots.whileWaiting(wait, Mono.error(full)).doFirst(() -> crashes.workEnded(claim));
+        return slots.whileWaiting(wait, BackPressure.isIn(spec.queue().path(), full))
+                .doFirst(() -> crashes.workEnded(claim));
     }
 
     /** Fails when a job that is not working must be given back. */
@@ -286,13 +287,11 @@ public final class QueueConsumer {
     private Mono<Void> countFailure(Claim claim, Throwable why) {
         int failed = claim.failures() + 1;
         if (JobFailures.forbidsRetry(why)) { // the job is at fault, not the consumer
+            failing.gaveUp(claim.job());
             return claim.setAside(failures.report(claim.path(), failed, why));
         }
-        if (BackPressure.isCauseOf(why)) { // too many jobs are waiting, and only a retry can delay an element
-            return claim.retry(BackPressure.restartMillis(failed), Duration.ZERO);
-        }
         int inARow = failuresInARow.updateAndGet(before -> Math.min(HOPELESS_FAILURES, before + 1));
-        long delayMillis = streak.failed(claim.path(), rules, failed);
+        long delayMillis = failing.failed(claim.job(), rules, failed);
         String reason = failures.report(claim.path(), failed, why);
         return failures.isLast(failed, why)
                 ? claim.setAside(reason)

@@ -13,25 +13,37 @@ import reactor.util.context.Context;
 
 /**
  * Limits a consumer's demand for claims, so that a job which is only waiting does not count towards its concurrency. The consumer asks
- * for {@link #WAITING_MAX} claims more than it has slots, and each of those is withheld until a job waits. Thread-safe.
+ * for {@link #SPARE_CLAIMS} claims more than it has slots, and each of those is withheld until a job waits. Thread-safe.
  */
 final class Slots {
-    static final int WAITING_MAX = 100;
+    /** How many jobs that wait for room elsewhere are replaced by new claims. Further ones wait too, but the consumer claims no more. */
+    private static final int WAITING_MAX = 100;
+
+    /** The same for all waiting jobs. One that waits for room in its own queue depends on the elements behind it. */
+    private static final int SPARE_CLAIMS = 10_000;
+
+    private final int claimsMax;
 
     // Guarded by this object's monitor.
     private long withheld;
-    private int waiting;
+    private int waitingElsewhere;
+    private int waitingForOwnQueue;
     private int free;
     private @Nullable Subscription upstream;
 
-    /** The jobs that are ready to work while no slot is free; at most {@link #WAITING_MAX}. */
+    /** The jobs that are ready to work while no slot is free; at most {@link #SPARE_CLAIMS}. */
     private final Queue<Sinks.Empty<Void>> line = new ArrayDeque<>();
 
     Slots(int concurrency) {
         this.free = concurrency;
+        this.claimsMax = (int) Math.min(Integer.MAX_VALUE - 1, (long) concurrency + SPARE_CLAIMS);
     }
 
-    /** Subscribe once, with bounded demand. */
+    int claimsMax() {
+        return claimsMax;
+    }
+
+    /** Subscribe once, with a demand of {@link #claimsMax}. */
     <T> Flux<T> limit(Flux<T> claims) {
         return new Flux<>() {
             @Override
@@ -81,28 +93,32 @@ final class Slots {
         next.tryEmitEmpty();
     }
 
-    /** Gives the calling job's slot to another job during the wait, or runs {@code otherwise} if {@link #WAITING_MAX} jobs are waiting. */
-    Mono<Void> whileWaiting(Mono<Void> wait, Mono<Void> otherwise) {
-        return Mono.defer(() -> startWaiting()
-                ? Mono.using(() -> this, slots -> wait.doFirst(() -> update(0, 0)), slots -> update(0, -1))
-                : otherwise);
+    /** Gives the calling job's slot to another job during the wait. */
+    Mono<Void> whileWaiting(Mono<Void> wait, boolean forOwnQueue) {
+        return Mono.using(
+                () -> this,
+                slots -> wait.doFirst(() -> countWaiting(forOwnQueue, 1)),
+                slots -> countWaiting(forOwnQueue, -1));
     }
 
-    private synchronized boolean startWaiting() {
-        if (waiting == WAITING_MAX) {
-            return false;
+    private void countWaiting(boolean forOwnQueue, int change) {
+        synchronized (this) {
+            if (forOwnQueue) {
+                waitingForOwnQueue += change;
+            } else {
+                waitingElsewhere += change;
+            }
         }
-        waiting++;
-        return true;
+        grant(0);
     }
 
-    private void update(long requested, int moreWaiting) {
+    private void grant(long requested) {
         long granted;
         Subscription claims;
         synchronized (this) {
-            waiting += moreWaiting;
+            int replaced = Math.min(SPARE_CLAIMS, waitingForOwnQueue + Math.min(WAITING_MAX, waitingElsewhere));
             withheld += requested;
-            granted = Math.max(0, withheld - (WAITING_MAX - waiting));
+            granted = Math.max(0, withheld - (SPARE_CLAIMS - replaced));
             withheld -= granted;
             claims = upstream;
         }
@@ -131,7 +147,7 @@ final class Slots {
             actual.onSubscribe(new Subscription() {
                 @Override
                 public void request(long count) {
-                    update(count, 0);
+                    grant(count);
                 }
 
                 @Override

@@ -16,14 +16,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
-import io.fluxkeeper.client.recipe.work.FailureStreak;
+import io.fluxkeeper.client.recipe.work.FailingJobs;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,7 +196,7 @@ class BackPressureTest {
     @ValueSource(ints = {2, 3})
     void anOutageSetsNothingOfASmallBacklogAsideAndIsLoggedOnce(int jobs) {
         List<String> log = logOf(
-                FailureStreak.class,
+                FailingJobs.class,
                 () -> simulate((ensemble, client) -> {
                     ensemble.await(fill(client, jobs));
                     QUEUE.process(client, 8, job -> Mono.error(new IllegalStateException("down")))
@@ -220,9 +225,9 @@ class BackPressureTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void moreBlockedJobsThanMayWaitHoldUpNoOther(boolean atCommit) {
+    void blockedJobsHoldUpNoOther(boolean atCommit) {
         simulate((ensemble, client) -> {
-            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 150)).then(QUEUE.put(client, -1)));
+            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 100)).then(QUEUE.put(client, -1)));
             List<Integer> done = new ArrayList<>();
             QUEUE.attempts(1)
                     .process(client, 4, job -> {
@@ -239,25 +244,59 @@ class BackPressureTest {
 
             ensemble.await(client.admin().deleteQuota("/tenant"));
 
-            ensemble.runUntil(() -> done.size() == 151, ofSeconds(20));
+            ensemble.runUntil(() -> done.size() == 101, ofSeconds(20));
         });
     }
 
-    @Test
-    void aFullQueueThatFeedsItselfReachesTheJobsThatMakeRoom() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConsumerWithTooManyWaitingJobsClaimsNoMore(boolean atCommit) {
+        simulate((ensemble, client) -> {
+            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 150)));
+            Set<Integer> begun = new HashSet<>();
+            List<Integer> failures = new ArrayList<>();
+            Flux<?> consumer = atCommit
+                    ? QUEUE.process(client, 4, job -> {
+                        begun.add(job.value());
+                        failures.add(job.failures());
+                        job.onCommit(multi -> multi.create("/tenant/" + job.value(), null, CreateMode.PERSISTENT));
+                        return Mono.just(1);
+                    })
+                    : QUEUE.consume(
+                            client, 4, n -> client.at("/tenant/" + n).create("").doFirst(() -> begun.add(n)));
+            CompletableFuture<Void> done = consumer.take(150).then().toFuture();
+            ensemble.runFor(ofSeconds(22));
+            assertThat(done).isNotDone();
+            assertThat(begun).hasSize(104);
+
+            ensemble.await(client.admin().deleteQuota("/tenant"));
+
+            ensemble.runUntil(done::isDone, ofSeconds(20));
+            assertThat(done).isCompleted();
+            assertThat(failures).isEqualTo(Collections.nCopies(atCommit ? 150 : 0, 0));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFullQueueThatFeedsItselfReachesTheJobsThatMakeRoom(boolean atCommit) {
         simulate((ensemble, client) -> {
             SharedQueue<Integer> queue = QUEUE.capacity(240);
             ensemble.await(
                     fill(client, 120).then(queue.put(client, -1).repeat(119).then()));
 
-            Flux<Integer> done = queue.process(client, 4, job -> {
+            Flux<Integer> failures = queue.process(client, 4, job -> {
+                if (job.value() >= 0 && !atCommit) {
+                    return queue.put(client, -1).thenReturn(job.failures());
+                }
                 if (job.value() >= 0) {
                     job.onCommit(multi -> queue.put(queue.put(multi, -1), -1));
                 }
-                return Mono.just(1);
+                return Mono.just(job.failures());
             });
 
-            ensemble.await(done.take(480).then(), ofSeconds(30));
+            assertThat(ensemble.await(failures.take(atCommit ? 480 : 360).collectList(), ofSeconds(30)))
+                    .containsOnly(0);
         });
     }
 
@@ -343,17 +382,106 @@ class BackPressureTest {
     }
 
     @Test
-    void failuresAmongSuccessesSlowNothingDown() {
+    void badJobsAmongHealthyOnesDelayOnlyThemselves() {
         logOf(
                 QueueConsumer.class,
                 () -> simulate((ensemble, client) -> {
                     ensemble.await(fill(client, 100));
+                    List<Integer> done = new ArrayList<>();
                     QUEUE.process(client, 1, job -> Mono.just(1 / (job.value() % 10)))
-                            .subscribe(done -> starts.incrementAndGet());
+                            .subscribe(done::add);
 
-                    ensemble.runUntil(() -> starts.get() == 90, ofSeconds(2));
-                    ensemble.runFor(ofSeconds(17));
+                    ensemble.runUntil(() -> done.size() == 90, ofSeconds(2));
+                    ensemble.runFor(ofSeconds(3 * 30 + 5));
                     assertThat(ensemble.await(QUEUE.failed(client).count())).isEqualTo(10);
+                }));
+    }
+
+    /** Every other job needs no database, and more of those keep arriving, some of which fail once. */
+    @ParameterizedTest
+    @ValueSource(strings = {"queue", "tasks", "pages"})
+    void aPartialOutageSetsNothingAside(String consumer) {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    AtomicBoolean down = new AtomicBoolean(true);
+                    Set<Integer> stored = new HashSet<>();
+                    BiFunction<Integer, Integer, Mono<Boolean>> work = (n, failures) -> Mono.delay(ofMillis(10))
+                            .flatMap(sent -> (n % 2 == 0 ? down.get() : n == -1 && failures == 0)
+                                    ? Mono.error(new IllegalStateException("down"))
+                                    : Mono.just(n >= 0 && stored.add(n)));
+                    if (consumer.equals("queue")) {
+                        ensemble.await(fill(client, 400));
+                        QUEUE.process(client, 4, job -> work.apply(job.value(), job.failures()))
+                                .subscribe();
+                        Flux.interval(ofMillis(200))
+                                .take(100)
+                                .concatMap(tick -> QUEUE.put(client, tick % 2 == 0 ? -1 : -3))
+                                .subscribe();
+                    } else {
+                        ensemble.await(RUN.submit(client, numbers(400)));
+                        if (consumer.equals("pages")) {
+                            ensemble.await(client.at("/run/pages").put(null));
+                        }
+                        RUN.work(
+                                        client,
+                                        WORKER.concurrency(200),
+                                        task -> work.apply(task.input(), task.failures())
+                                                .thenReturn(1))
+                                .subscribe();
+                    }
+                    ensemble.runFor(ofSeconds(22));
+
+                    down.set(false);
+
+                    ensemble.runFor(ofSeconds(70));
+                    assertThat(stored.size()).isEqualTo(400);
+                }));
+    }
+
+    /** The earlier jobs recover in this consumer or in another one. */
+    @ParameterizedTest
+    @CsvSource({"7,false", "6,false", "7,true"})
+    void jobsThatHaveRecoveredDelayNoRetry(int version, boolean elsewhere) {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate(version, (ensemble, client) -> {
+                    ensemble.await(fill(client, 30));
+                    List<Integer> done = new ArrayList<>();
+                    QUEUE.process(
+                                    client,
+                                    4,
+                                    job -> job.failures() < (job.value() < 0 ? 2 : 1)
+                                            ? Mono.<Integer>error(new IllegalStateException("down"))
+                                            : Mono.just(job.value()))
+                            .subscribe(done::add);
+                    if (elsewhere) {
+                        ensemble.runFor(ofMillis(500));
+                        ensemble.await(
+                                QUEUE.consume(ensemble.client(), 4, Mono::just)
+                                        .take(ofMinutes(3))
+                                        .then(),
+                                ofMinutes(4));
+                    }
+                    ensemble.runFor(ofSeconds(15));
+
+                    ensemble.await(QUEUE.put(client, -1));
+
+                    ensemble.runUntil(() -> done.contains(-1), ofSeconds(7));
+                }));
+    }
+
+    @Test
+    void aFewBadJobsCostAJobThatFailsTwiceOnlySeconds() {
+        logOf(
+                QueueConsumer.class,
+                () -> simulate((ensemble, client) -> {
+                    ensemble.await(fill(client, 3).then(QUEUE.put(client, -1)));
+
+                    Flux<Integer> done =
+                            QUEUE.process(client, 4, job -> Mono.just(1 / (job.value() < 0 ? job.failures() / 2 : 0)));
+
+                    ensemble.await(done.next(), ofSeconds(1 + 16 + 1));
                 }));
     }
 
