@@ -3,11 +3,13 @@ package io.fluxkeeper.spring;
 import static io.fluxkeeper.spring.Stage.PATIENCE;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
 import io.fluxkeeper.client.recipe.config.Setting;
 import io.fluxkeeper.spring.config.ConfigurationChangedEvent;
 import io.fluxkeeper.spring.config.LiveProperties;
+import io.fluxkeeper.spring.config.PropertiesRebinder;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,8 +29,10 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.validation.Errors;
@@ -251,6 +255,116 @@ class FollowedImportTest {
 
         eventually(() ->
                 assertThat(application.getEnvironment().getProperty("password")).isEqualTo("two"));
+    }
+
+    record Login(String user, String password, Key key) {}
+
+    /** Parses JSON itself. */
+    public static final class Rule {
+        final String source;
+
+        private Rule(String source) {
+            this.source = source;
+        }
+
+        public static Rule valueOf(String json) {
+            return new Rule("parsed " + json);
+        }
+    }
+
+    @ConfigurationProperties(prefix = "own", ignoreUnknownFields = false)
+    record Own(Login login, Map<DayOfWeek, Integer> hours, List<Key> keys, Rule rule, Endpoint endpoint) {}
+
+    @ConfigurationProperties("retry")
+    record Retries(int attempts) {}
+
+    @EnableConfigurationProperties({Own.class, Retries.class})
+    static class OwnApplication {
+        @Autowired
+        LiveProperties<Retries> retries;
+
+        @Bean
+        @ConfigurationPropertiesBinding
+        static Converter<String, Key> keyConverter() {
+            return text -> new Key(text, 8);
+        }
+
+        @Bean
+        @ConfigurationPropertiesBinding
+        static Converter<String, Map<DayOfWeek, Integer>> hoursConverter() {
+            return text -> Map.of(DayOfWeek.MONDAY, text.length());
+        }
+    }
+
+    @Import(OwnApplication.class)
+    static class OwnJasyptApplication extends JasyptApplication {}
+
+    @Test
+    void thePartsOfJsonAreDecryptedAndConvertedLikeOtherProperties() {
+        put("/jasypt/own/login", Map.of("user", "ann", "password", "ENC(terces)", "key", "k"));
+        put(
+                "/cipher/own/login",
+                Map.of(
+                        "password",
+                        "{cipher}" + new EncryptorFactory().create("key").encrypt("secret")));
+
+        assertThat(stage.start(OwnJasyptApplication.class, "spring.config.import=fluxkeeper:/jasypt")
+                        .getBean(Own.class)
+                        .login())
+                .isEqualTo(new Login("ann", "secret", new Key("k", 8)));
+        assertThat(stage.start(OwnApplication.class, "spring.config.import=fluxkeeper:/cipher", "encrypt.key=key")
+                        .getBean(Own.class)
+                        .login()
+                        .password())
+                .isEqualTo("secret");
+    }
+
+    @Test
+    void aTypeThatConvertsTextGetsTheWholeJson() {
+        put("/converted/own/hours", "{\"monday\":1}");
+        put("/converted/own/rule", "{\"source\":\"x\"}");
+        put("/converted/own/keys", List.of("a", "b"));
+
+        Own own = stage.start(OwnApplication.class, "spring.config.import=fluxkeeper:/converted")
+                .getBean(Own.class);
+
+        assertThat(own.hours()).isEqualTo(Map.of(DayOfWeek.MONDAY, 12));
+        assertThat(own.rule().source).isEqualTo("parsed {\"source\":\"x\"}");
+        assertThat(own.keys()).containsExactly(new Key("a", 8), new Key("b", 8));
+    }
+
+    @Test
+    void jsonMergesWithDocumentsAndOtherImports() {
+        put("/shared/own/endpoint", Map.of("host", "shared", "port", 1));
+        put("/specific/own/endpoint", Map.of("host", "specific"));
+        put("/specific/application.properties", "own.endpoint.host=document\nown.endpoint.weight=7");
+
+        assertThat(stage.start(OwnApplication.class, "spring.config.import=fluxkeeper:/shared,fluxkeeper:/specific")
+                        .getBean(Own.class)
+                        .endpoint())
+                .isEqualTo(new Endpoint("specific", 1, 7));
+    }
+
+    @Test
+    void anUnknownFieldInJsonFailsStrictProperties() {
+        put("/strict/own/endpoint", Map.of("host", "a", "prot", 1));
+
+        assertThatThrownBy(() -> stage.start(OwnApplication.class, "spring.config.import=fluxkeeper:/strict"))
+                .rootCause()
+                .hasMessageContaining("own.endpoint.prot");
+    }
+
+    @Test
+    void brokenJsonKeepsTheLastValue() {
+        put("/broken/retry", new Retries(3));
+        ApplicationContext application = stage.start(OwnApplication.class, "spring.config.import=fluxkeeper:/broken");
+
+        put("/broken/retry", "{\"attempts\": 4");
+
+        eventually(
+                () -> assertThat(application.getBean(PropertiesRebinder.class).invalidCount())
+                        .isOne());
+        assertThat(application.getBean(OwnApplication.class).retries.get()).isEqualTo(new Retries(3));
     }
 
     @Test

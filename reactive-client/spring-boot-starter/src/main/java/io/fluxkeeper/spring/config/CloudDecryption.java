@@ -1,9 +1,14 @@
 package io.fluxkeeper.spring.config;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor;
 import org.springframework.cloud.util.PropertyUtils;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
@@ -21,16 +26,16 @@ record CloudDecryption(ConfigurableEnvironment environment) {
         // not decrypt through DecryptEnvironmentPostProcessor.
         if (PropertyUtils.bootstrapEnabled(environment)
                 || PropertyUtils.useLegacyProcessing(environment)
-                || !sources.contains(SOURCE) && !importsEncryptedValue()) {
+                || !sources.contains(SOURCE)
+                        && ZnodePropertySource.allOf(environment).stream()
+                                .noneMatch(CloudDecryption::hasEncryptedValue)) {
             return;
         }
         // Decrypt a copy of the property sources. Readers then still see the previous decrypted values while decryption
         // runs, and keep them if it fails.
         MutablePropertySources copy = new MutablePropertySources(sources);
         copy.remove(SOURCE);
-        ConfigurableEnvironment encrypted = new AbstractEnvironment(copy) {};
-        new DecryptEnvironmentPostProcessor().postProcessEnvironment(encrypted, null);
-        PropertySource<?> decrypted = copy.get(SOURCE);
+        PropertySource<?> decrypted = decryptedValuesOf(copy);
         if (decrypted == null) {
             sources.remove(SOURCE);
         } else if (sources.contains(SOURCE)) {
@@ -40,9 +45,29 @@ record CloudDecryption(ConfigurableEnvironment environment) {
         }
     }
 
-    private boolean importsEncryptedValue() {
-        return ZnodePropertySource.allOf(environment).stream()
-                .flatMap(source -> source.getSource().values().stream())
+    /** Decrypts properties that are not in the environment, with the environment's key. */
+    MapPropertySource decrypt(MapPropertySource source) {
+        if (!hasEncryptedValue(source)) {
+            return source;
+        }
+        MutablePropertySources copy = new MutablePropertySources(environment.getPropertySources());
+        copy.remove(SOURCE);
+        copy.addFirst(source);
+        Map<String, Object> properties = new LinkedHashMap<>(source.getSource());
+        PropertySource<?> decrypted = decryptedValuesOf(copy);
+        if (decrypted != null) {
+            properties.replaceAll((name, value) -> Objects.requireNonNullElse(decrypted.getProperty(name), value));
+        }
+        return new MapPropertySource(source.getName(), properties);
+    }
+
+    private static @Nullable PropertySource<?> decryptedValuesOf(MutablePropertySources sources) {
+        new DecryptEnvironmentPostProcessor().postProcessEnvironment(new AbstractEnvironment(sources) {}, null);
+        return sources.get(SOURCE);
+    }
+
+    private static boolean hasEncryptedValue(MapPropertySource source) {
+        return source.getSource().values().stream()
                 .anyMatch(value ->
                         value.toString().startsWith(DecryptEnvironmentPostProcessor.ENCRYPTED_PROPERTY_PREFIX));
     }

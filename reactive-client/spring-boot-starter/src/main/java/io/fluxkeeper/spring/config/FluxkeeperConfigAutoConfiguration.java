@@ -9,7 +9,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -18,7 +17,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Refreshes imported configuration. With Fluxkeeper disabled, {@link LiveProperties} keep their local values. */
 @AutoConfiguration
@@ -26,8 +25,9 @@ import org.springframework.core.env.Environment;
 public final class FluxkeeperConfigAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ConfigurationPropertiesBindHandlerAdvisor fluxkeeperEmptyZnodeAdvisor(Environment environment) {
-        return parent -> new ZnodeBindHandler(parent, new PropertySourcesPlaceholdersResolver(environment));
+    static ConfigurationPropertiesBindHandlerAdvisor fluxkeeperEmptyZnodeAdvisor(
+            ConfigurableApplicationContext context) {
+        return parent -> new ZnodeBindHandler(parent, SingletonSupplier.of(() -> new ApplicationBinding(context)));
     }
 
     @Bean

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,7 @@ final class PropertyLayout {
      * @throws SetupException if a document is invalid
      */
     static Map<String, Object> read(ImportedPath imported, ZnodePath top, Map<ZnodePath, String> texts) {
-        int nameStart = top.isRoot() ? 1 : top.value().length() + 1;
+        int nameStart = nameStart(top);
         Map<String, Object> properties = new LinkedHashMap<>();
         Map<String, Object> values = new LinkedHashMap<>();
         texts.forEach((znode, data) -> {
@@ -54,6 +55,21 @@ final class PropertyLayout {
         });
         override(properties, values);
         return properties;
+    }
+
+    /** Returns the property names that have znodes below them. The first znode is the imported one. */
+    static Set<ConfigurationPropertyName> directoriesOf(Set<ZnodePath> znodes) {
+        int nameStart =
+                znodes.stream().findFirst().map(PropertyLayout::nameStart).orElse(0);
+        return znodes.stream()
+                .skip(1)
+                .map(znode -> relaxed(znode.value().substring(nameStart).replace('/', '.')))
+                .flatMap(name -> IntStream.range(1, name.getNumberOfElements()).mapToObj(name::chop))
+                .collect(Collectors.toSet());
+    }
+
+    private static int nameStart(ZnodePath top) {
+        return top.isRoot() ? 1 : top.value().length() + 1;
     }
 
     /** Whether the imported znode held a document, and now has other text than comments that would be ignored. */

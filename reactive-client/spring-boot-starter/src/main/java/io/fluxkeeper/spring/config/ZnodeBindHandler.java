@@ -9,21 +9,17 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
-import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConverterNotFoundException;
-import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
@@ -34,14 +30,16 @@ import org.springframework.core.env.PropertySource;
 final class ZnodeBindHandler extends AbstractBindHandler {
     private record Bound(Bindable<?> target, Object value) {}
 
-    private final PlaceholdersResolver placeholders;
+    private final BindHandler parent;
+    private final Supplier<ApplicationBinding> binding;
 
     /** The values that were bound from their parts. Spring accepts a handler's own value only after it has bound the text. */
     private final Map<ConfigurationPropertyName, Bound> fromParts = new HashMap<>();
 
-    ZnodeBindHandler(BindHandler parent, PlaceholdersResolver placeholders) {
+    ZnodeBindHandler(BindHandler parent, Supplier<ApplicationBinding> binding) {
         super(parent);
-        this.placeholders = placeholders;
+        this.parent = parent;
+        this.binding = binding;
     }
 
     @Override
@@ -92,62 +90,58 @@ final class ZnodeBindHandler extends AbstractBindHandler {
                 && properties.getName().startsWith(ImportedPath.SCHEME);
     }
 
-    /** Null unless the value comes from a znode without children whose JSON has parts for this target. */
+    /** Null unless the name's value comes from a znode whose JSON has parts for this target. */
     private @Nullable Object bindParts(ConfigurationPropertyName name, Bindable<?> target, BindContext context) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
-        context.getSources().forEach(sources::add);
-        for (int i = 0; i < sources.size() && !name.isEmpty(); i++) {
-            ConfigurationPropertySource source = sources.get(i);
-            ConfigurationProperty property = source.getConfigurationProperty(name);
+        boolean found = false;
+        for (ConfigurationPropertySource source : context.getSources()) {
+            ConfigurationProperty property = name.isEmpty() ? null : source.getConfigurationProperty(name);
             if (property == null) {
+                sources.add(source);
                 continue;
             }
             String text = property.getValue().toString();
-            if (!isImport(source)
-                    || !takesParts(name, target, context, text)
-                    || source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
+            if (isLeafOfImport(source, name) && takesParts(name, target.getType(), text)) {
+                Map<String, Object> parts = JsonValues.partsOf(name.toString(), text);
+                sources.add(binding.get().decrypted(new MapPropertySource(ImportedPath.SCHEME + name, parts)));
+                found = true;
+            } else if (!found) {
                 return null;
             }
-            Map<String, Object> parts = JsonValues.partsOf(name.toString(), text);
-            sources.replaceAll(other -> other.filter(part -> !part.equals(name))); // the texts that this one overrides
-            sources.set(
-                    i,
-                    Objects.requireNonNull(ConfigurationPropertySource.from(
-                            new MapPropertySource(ImportedPath.SCHEME + name, parts))));
-            return new Binder(sources, placeholders)
-                    .bind(name, target, new ZnodeBindHandler(DEFAULT, placeholders))
-                    .orElse(null);
+            sources.add(source.filter(other -> !other.equals(name)));
         }
-        return null;
+        return found
+                ? binding.get()
+                        .binderOf(sources)
+                        .bind(name, target, new ZnodeBindHandler(parent, binding))
+                        .orElse(null)
+                : null;
     }
 
-    private static boolean takesParts(
-            ConfigurationPropertyName name, Bindable<?> target, BindContext context, String text) {
-        Class<?> type = target.getType().toClass();
+    /** The data of a znode with children may describe them, and is not taken apart. */
+    private static boolean isLeafOfImport(ConfigurationPropertySource source, ConfigurationPropertyName name) {
+        return source.getUnderlyingSource() instanceof PropertySource<?> properties
+                && JasyptWrappers.unwrap(properties) instanceof ZnodePropertySource imported
+                && !imported.hasZnodesBelow(name);
+    }
+
+    /** A type that can be made from text gets the text. */
+    private boolean takesParts(ConfigurationPropertyName name, ResolvableType target, String text) {
+        Class<?> type = target.toClass();
         if (type.isArray() || Collection.class.isAssignableFrom(type)) {
-            return JsonValues.isArray(text);
+            return JsonValues.isArray(text) && !binding.get().declaresConverter(target);
         }
-        return !type.isAssignableFrom(String.class)
-                && JsonValues.isObject(text)
-                && (Map.class.isAssignableFrom(type) || !hasOwnConverter(name, target, context));
-    }
-
-    /** Spring also converts text by any constructor that takes one string, which does not mean that it takes JSON. */
-    private static boolean hasOwnConverter(ConfigurationPropertyName name, Bindable<?> target, BindContext context) {
-        BindHandler withoutChildren = new BindHandler() {
-            @Override
-            public <T> @Nullable Bindable<T> onStart(
-                    ConfigurationPropertyName child, Bindable<T> part, BindContext probe) {
-                return child.equals(name) ? part : null;
-            }
-        };
-        try {
-            return !DefaultConversionService.getSharedInstance()
-                            .canConvert(String.class, target.getType().toClass())
-                    && context.getBinder().bind(name, target, withoutChildren).isBound();
-        } catch (BindException failed) {
-            return !(failed.getCause() instanceof ConverterNotFoundException);
+        if (!text.stripLeading().startsWith("{") || binding.get().declaresConverter(target)) {
+            return false;
         }
+        if (!Map.class.isAssignableFrom(type) && binding.get().converts(target)) {
+            // Spring takes the canonical constructor of a record with one string for a converter.
+            return type.isRecord() && type.getRecordComponents().length == 1 && JsonValues.isObject(text);
+        }
+        if (!JsonValues.isObject(text)) {
+            throw new IllegalArgumentException("The value of " + name + " must be a valid JSON object");
+        }
+        return true;
     }
 
     /** The default codec writes times as numbers of seconds. Only its exact form counts, so that a typing error stays one. */

@@ -13,8 +13,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.function.SingletonSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -34,6 +37,7 @@ public final class ZnodePropertySource extends MapPropertySource {
     private final Found found;
     private final ImportTexts texts;
     private final boolean stale;
+    private final Supplier<Set<ConfigurationPropertyName>> directories;
 
     private ZnodePropertySource(ImportedPath imported, Found found) {
         this(imported, found, ImportTexts.NONE, Map.of(), false);
@@ -46,6 +50,8 @@ public final class ZnodePropertySource extends MapPropertySource {
         this.found = found;
         this.texts = texts;
         this.stale = stale;
+        this.directories = SingletonSupplier.of(
+                () -> PropertyLayout.directoriesOf(texts.byPath().keySet()));
     }
 
     static ZnodePropertySource unread(ImportedPath imported) {
@@ -109,6 +115,11 @@ public final class ZnodePropertySource extends MapPropertySource {
         return Mono.fromSupplier(() -> new ZnodePropertySource(
                         imported, Found.ZNODES, next, PropertyLayout.read(imported, top, next.byPath()), false))
                 .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    /** Whether a znode of its own, rather than a document, defines a property below this name. */
+    boolean hasZnodesBelow(ConfigurationPropertyName name) {
+        return directories.get().contains(name);
     }
 
     ImportTexts texts() {
