@@ -50,15 +50,16 @@ final class MapEntries<T> {
         NavigableMap<ZnodePath, byte[]> valid = new TreeMap<>(znodes);
         SubtreeJson.forEachMapEntry(codec.path(), znodes, codec.codec().type(), (entry, type) -> {
             SortedMap<ZnodePath, byte[]> own = subtree(znodes, entry);
+            ZnodePath map = Objects.requireNonNull(entry.parent());
             try {
-                new SettingCodec<>(entry, new TypedCodec<>(codec.codec().codec(), type)).readTree(own);
+                new SettingCodec<>(map, new TypedCodec<>(codec.codec().codec(), type)).readTree(own);
             } catch (InvalidSettingException invalid) {
                 onInvalid.accept(new InvalidSettingException(
-                        codec.path().value(), "has an invalid entry: " + invalid.getMessage(), invalid));
+                        codec.path().value(), "has the invalid entry " + entry + ": " + invalid.getMessage(), invalid));
                 own.keySet().forEach(valid::remove);
                 valid.putAll(subtree(lastValid, entry));
                 // A map's own data would count once it has no entry.
-                valid.put(Objects.requireNonNull(entry.parent()), new byte[0]);
+                valid.put(map, new byte[0]);
             }
         });
         return valid;

@@ -33,7 +33,7 @@ final class SubtreeJson {
         return ZnodeData.text(node(top, znodes, TYPES.constructType(type)));
     }
 
-    /** Visits the znodes that become entries of a map, with their types. If an entry is a map, its entries take its place. */
+    /** Visits the znodes that become entries of a map, with the map's type. If an entry is a map, its entries take its place. */
     static void forEachMapEntry(
             ZnodePath top, SortedMap<ZnodePath, byte[]> znodes, Type type, BiConsumer<ZnodePath, Type> action) {
         JavaType mapped = TYPES.constructType(type);
@@ -48,7 +48,7 @@ final class SubtreeJson {
                     || field.isMapLikeType() && !childrenOf(child, znodes).isEmpty()) {
                 forEachMapEntry(child, znodes, field, action);
             } else {
-                action.accept(child, reflected(field));
+                action.accept(child, reflected(mapped));
             }
         }
     }

@@ -220,6 +220,23 @@ class TypedZnodeTest {
         });
     }
 
+    @Test
+    void aChildWhoseNameIsNoKeyDoesNotFreezeAMap() {
+        withClient((ensemble, client) -> {
+            List<Map<Integer, Boolean>> maps = new ArrayList<>();
+            ensemble.await(client.at("/shards/1").put(false));
+            Setting.of("/shards", new TypeReference<Map<Integer, Boolean>>() {})
+                    .treeValues(client)
+                    .subscribe(maps::add);
+            ensemble.runUntil(() -> !maps.isEmpty());
+
+            ensemble.await(client.at("/shards/all").put(true));
+            ensemble.await(client.at("/shards/1").put(true));
+
+            ensemble.runUntil(() -> maps.contains(Map.of(1, true)));
+        });
+    }
+
     private static void changeFlags(SimulatedEnsemble ensemble, FluxkeeperClient client) {
         ensemble.await(client.multi()
                 .put("/app/flags/beta", true)
