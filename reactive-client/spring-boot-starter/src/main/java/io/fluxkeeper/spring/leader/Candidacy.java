@@ -132,6 +132,10 @@ final class Candidacy {
     private void leaveUnlessUsedDirectly() {
         synchronized (this) { // a concurrent reader either keeps the election or finds no term
             if (usedDirectly) {
+                LOG.warn(
+                        "This instance keeps the election {} until its web server has stopped, and its @LeaderOnly methods run nowhere"
+                                + " meanwhile, because standFor, isLeader or term was called outside the body of such a method",
+                        path);
                 return;
             }
             joined = false;

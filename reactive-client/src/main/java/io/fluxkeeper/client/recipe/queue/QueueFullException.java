@@ -6,19 +6,11 @@ import io.fluxkeeper.client.RecipeException;
 public final class QueueFullException extends RecipeException {
     private static final long serialVersionUID = 1L;
 
-    private final String path;
-
     /** @param failed the number of dead-lettered elements, which count towards the capacity */
     QueueFullException(String path, int capacity, int failed) {
         super(
                 "the queue " + path + " is full: it has " + capacity + " elements"
                         + (failed == 0 ? "" : ", " + failed + " of which have failed"),
                 null);
-        this.path = path;
-    }
-
-    /** The path of the full queue. */
-    public String path() {
-        return path;
     }
 }
