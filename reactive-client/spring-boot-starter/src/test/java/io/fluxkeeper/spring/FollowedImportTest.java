@@ -13,12 +13,15 @@ import io.fluxkeeper.spring.config.PropertiesRebinder;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import org.jasypt.encryption.StringEncryptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +30,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
@@ -273,7 +277,16 @@ class FollowedImportTest {
     }
 
     @ConfigurationProperties(prefix = "own", ignoreUnknownFields = false)
-    record Own(Login login, Map<DayOfWeek, Integer> hours, List<Key> keys, Rule rule, Endpoint endpoint) {}
+    record Own(Login login, Map<DayOfWeek, Integer> hours, List<Key> keys, Rule rule, Endpoint endpoint, Sale sale) {}
+
+    public record Sale(String name, LocalDate day, LocalTime time, Duration length, List<Integer> stores) {
+        @ConstructorBinding
+        public Sale {}
+
+        public Sale(String name) {
+            this(name, LocalDate.EPOCH, LocalTime.NOON, Duration.ZERO, List.of());
+        }
+    }
 
     @ConfigurationProperties("retry")
     record Retries(int attempts) {}
@@ -331,6 +344,36 @@ class FollowedImportTest {
         assertThat(own.hours()).isEqualTo(Map.of(DayOfWeek.MONDAY, 12));
         assertThat(own.rule().source).isEqualTo("parsed {\"source\":\"x\"}");
         assertThat(own.keys()).containsExactly(new Key("a", 8), new Key("b", 8));
+    }
+
+    @Test
+    void aRecordWithTimesAndAConstructorFromTextIsBoundFromItsParts() {
+        Sale sale =
+                new Sale("winter", LocalDate.of(2027, 1, 5), LocalTime.of(9, 30), Duration.ofHours(2), List.of(4, 7));
+        put("/sales/own/sale", sale);
+
+        assertThat(stage.start(OwnApplication.class, "spring.config.import=fluxkeeper:/sales")
+                        .getBean(Own.class)
+                        .sale())
+                .isEqualTo(sale);
+    }
+
+    @Test
+    void aDecryptedValueKeepsThePrecedenceOfItsSource() {
+        UnaryOperator<String> encrypt =
+                text -> "{cipher}" + new EncryptorFactory().create("key").encrypt(text);
+        put("/base/own/login/password", encrypt.apply("base"));
+        put("/region/own/login", Map.of("user", "region", "password", encrypt.apply("region")));
+
+        assertThat(stage.start(
+                                OwnApplication.class,
+                                "spring.config.import=fluxkeeper:/base,fluxkeeper:/region",
+                                "encrypt.key=key",
+                                "own.login.user=" + encrypt.apply("local"))
+                        .getBean(Own.class)
+                        .login())
+                .extracting(Login::user, Login::password)
+                .containsExactly("local", "region");
     }
 
     @Test

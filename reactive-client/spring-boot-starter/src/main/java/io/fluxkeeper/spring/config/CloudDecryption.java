@@ -18,7 +18,7 @@ import org.springframework.core.env.PropertySource;
  * ones.
  */
 record CloudDecryption(ConfigurableEnvironment environment) {
-    private static final String SOURCE = DecryptEnvironmentPostProcessor.DECRYPTED_PROPERTY_SOURCE_NAME;
+    static final String SOURCE = DecryptEnvironmentPostProcessor.DECRYPTED_PROPERTY_SOURCE_NAME;
 
     void update() {
         MutablePropertySources sources = environment.getPropertySources();

@@ -7,9 +7,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodeData;
 import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts the JSON that the client stores for a typed value to the form that Spring binds. */
 final class JsonValues {
@@ -27,6 +31,17 @@ final class JsonValues {
     static boolean isObject(String text) {
         JsonNode json = text.stripLeading().startsWith("{") ? Json.parse(ZnodeData.text(text)) : null;
         return json != null;
+    }
+
+    /** Whether the text is a JSON object in which each key names a component of the record. */
+    static boolean isObjectOf(Class<?> record, String text) {
+        JsonNode json = Json.parse(ZnodeData.text(text));
+        Set<String> components = Stream.of(record.getRecordComponents())
+                .map(RecordComponent::getName)
+                .collect(Collectors.toSet());
+        return json != null
+                && json.isObject()
+                && json.properties().stream().allMatch(field -> components.contains(field.getKey()));
     }
 
     static boolean isArray(String text) {
@@ -56,17 +71,25 @@ final class JsonValues {
                     }
                 }
             }
-            case START_ARRAY -> {
-                int index = 0;
-                while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    add(name + "[" + index++ + "]", parser, properties);
-                }
-                if (index == 0) {
-                    properties.put(name, "");
-                }
-            }
+            case START_ARRAY -> addArray(name, parser, properties);
             case VALUE_NULL -> properties.put(name, "");
             default -> properties.put(name, parser.getText());
+        }
+    }
+
+    /** Integers become one comma-separated value, from which Spring binds a list, because the default codec also writes dates so. */
+    private static void addArray(String name, JsonParser parser, Map<String, Object> properties) throws IOException {
+        Map<String, Object> elements = new LinkedHashMap<>();
+        boolean integers = true;
+        for (int index = 0; parser.nextToken() != JsonToken.END_ARRAY; index++) {
+            integers &= parser.currentToken() == JsonToken.VALUE_NUMBER_INT;
+            add(name + "[" + index + "]", parser, elements);
+        }
+        if (integers) {
+            properties.put(
+                    name, elements.values().stream().map(Object::toString).collect(Collectors.joining(",")));
+        } else {
+            properties.putAll(elements);
         }
     }
 

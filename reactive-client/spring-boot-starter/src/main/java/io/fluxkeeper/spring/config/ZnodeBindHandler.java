@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -81,7 +82,12 @@ final class ZnodeBindHandler extends AbstractBindHandler {
             return null; // a map or nested object that has no entries yet
         }
         Object time = timeOf(text, target.getType().toClass());
-        return time == null ? super.onFailure(name, target, context, error) : time;
+        if (time == null) {
+            time = timeOf("[" + text + "]", target.getType().toClass()); // an array within JSON
+        }
+        return time == null
+                ? super.onFailure(name, target, context, error)
+                : super.onSuccess(name, target, context, time);
     }
 
     private static boolean isImport(@Nullable ConfigurationPropertySource source) {
@@ -93,7 +99,7 @@ final class ZnodeBindHandler extends AbstractBindHandler {
     /** Null unless the name's value comes from a znode whose JSON has parts for this target. */
     private @Nullable Object bindParts(ConfigurationPropertyName name, Bindable<?> target, BindContext context) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
-        boolean found = false;
+        List<ConfigurationPropertySource> added = new ArrayList<>();
         for (ConfigurationPropertySource source : context.getSources()) {
             ConfigurationProperty property = name.isEmpty() ? null : source.getConfigurationProperty(name);
             if (property == null) {
@@ -103,19 +109,38 @@ final class ZnodeBindHandler extends AbstractBindHandler {
             String text = property.getValue().toString();
             if (isLeafOfImport(source, name) && takesParts(name, target.getType(), text)) {
                 Map<String, Object> parts = JsonValues.partsOf(name.toString(), text);
-                sources.add(binding.get().decrypted(new MapPropertySource(ImportedPath.SCHEME + name, parts)));
-                found = true;
-            } else if (!found) {
+                ConfigurationPropertySource decrypted =
+                        binding.get().decrypted(new MapPropertySource(ImportedPath.SCHEME + name, parts));
+                sources.add(decrypted);
+                added.add(decrypted);
+            } else if (added.isEmpty()) {
                 return null;
             }
             sources.add(source.filter(other -> !other.equals(name)));
         }
-        return found
-                ? binding.get()
-                        .binderOf(sources)
-                        .bind(name, target, new ZnodeBindHandler(parent, binding))
-                        .orElse(null)
-                : null;
+        if (added.isEmpty()) {
+            return null;
+        }
+        return binding.get()
+                .binderOf(withoutOverriddenSecrets(sources, added))
+                .bind(name, target, new ZnodeBindHandler(parent, binding))
+                .orElse(null);
+    }
+
+    /** Spring Cloud ranks its decrypted values above all sources, but it has not seen the parts that override their originals. */
+    private static List<ConfigurationPropertySource> withoutOverriddenSecrets(
+            List<ConfigurationPropertySource> sources, List<ConfigurationPropertySource> parts) {
+        Predicate<ConfigurationPropertySource> isCloud =
+                source -> source.getUnderlyingSource() instanceof PropertySource<?> properties
+                        && properties.getName().equals(CloudDecryption.SOURCE);
+        Predicate<ConfigurationPropertyName> isOverridden = name -> sources.stream()
+                .filter(source -> !isCloud.test(source) && source.getConfigurationProperty(name) != null)
+                .findFirst()
+                .filter(parts::contains)
+                .isPresent();
+        return sources.stream()
+                .map(source -> isCloud.test(source) ? source.filter(isOverridden.negate()) : source)
+                .toList();
     }
 
     /** The data of a znode with children may describe them, and is not taken apart. */
@@ -135,8 +160,8 @@ final class ZnodeBindHandler extends AbstractBindHandler {
             return false;
         }
         if (!Map.class.isAssignableFrom(type) && binding.get().converts(target)) {
-            // Spring takes the canonical constructor of a record with one string for a converter.
-            return type.isRecord() && type.getRecordComponents().length == 1 && JsonValues.isObject(text);
+            // Spring takes any constructor with one string for a converter.
+            return type.isRecord() && JsonValues.isObjectOf(type, text);
         }
         if (!JsonValues.isObject(text)) {
             throw new IllegalArgumentException("The value of " + name + " must be a valid JSON object");
