@@ -49,7 +49,7 @@ final class MapEntries<T> {
     private SortedMap<ZnodePath, byte[]> withValidEntries(SortedMap<ZnodePath, byte[]> znodes) {
         NavigableMap<ZnodePath, byte[]> valid = new TreeMap<>(znodes);
         SubtreeJson.forEachMapEntry(codec.path(), znodes, codec.codec().type(), (entry, type) -> {
-            SortedMap<ZnodePath, byte[]> own = subtree(znodes, entry);
+            SortedMap<ZnodePath, byte[]> own = subtree(valid, entry);
             ZnodePath map = Objects.requireNonNull(entry.parent());
             try {
                 new SettingCodec<>(map, new TypedCodec<>(codec.codec().codec(), type)).readTree(own);

@@ -33,7 +33,7 @@ final class SubtreeJson {
         return ZnodeData.text(node(top, znodes, TYPES.constructType(type)));
     }
 
-    /** Visits the znodes that become entries of a map, with the map's type. If an entry is a map, its entries take its place. */
+    /** Visits the znodes that become entries of a map, with the map's type. If an entry is a map, its entries come before it. */
     static void forEachMapEntry(
             ZnodePath top, SortedMap<ZnodePath, byte[]> znodes, Type type, BiConsumer<ZnodePath, Type> action) {
         JavaType mapped = TYPES.constructType(type);
@@ -44,10 +44,10 @@ final class SubtreeJson {
         Function<String, JavaType> fieldTypes = fieldTypes(mapped);
         for (ZnodePath child : children) {
             JavaType field = fieldTypes.apply(child.name());
-            if (!mapped.isMapLikeType()
-                    || field.isMapLikeType() && !childrenOf(child, znodes).isEmpty()) {
+            if (!mapped.isMapLikeType() || field.isMapLikeType()) {
                 forEachMapEntry(child, znodes, field, action);
-            } else {
+            }
+            if (mapped.isMapLikeType()) {
                 action.accept(child, reflected(mapped));
             }
         }

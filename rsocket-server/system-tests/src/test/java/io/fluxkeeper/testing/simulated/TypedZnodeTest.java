@@ -223,17 +223,18 @@ class TypedZnodeTest {
     @Test
     void aChildWhoseNameIsNoKeyDoesNotFreezeAMap() {
         withClient((ensemble, client) -> {
-            List<Map<Integer, Boolean>> maps = new ArrayList<>();
-            ensemble.await(client.at("/shards/1").put(false));
-            Setting.of("/shards", new TypeReference<Map<Integer, Boolean>>() {})
+            List<Map<Integer, Map<String, Boolean>>> maps = new ArrayList<>();
+            ensemble.await(client.at("/shards/1/open").put(false));
+            Setting.of("/shards", new TypeReference<Map<Integer, Map<String, Boolean>>>() {})
                     .treeValues(client)
                     .subscribe(maps::add);
             ensemble.runUntil(() -> !maps.isEmpty());
 
             ensemble.await(client.at("/shards/all").put(true));
-            ensemble.await(client.at("/shards/1").put(true));
+            ensemble.await(client.at("/shards/others/open").put(true));
+            ensemble.await(client.at("/shards/1/open").put(true));
 
-            ensemble.runUntil(() -> maps.contains(Map.of(1, true)));
+            ensemble.runUntil(() -> maps.contains(Map.of(1, Map.of("open", true))));
         });
     }
 
