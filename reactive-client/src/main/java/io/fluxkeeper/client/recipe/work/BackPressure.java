@@ -1,12 +1,10 @@
 package io.fluxkeeper.client.recipe.work;
 
-import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.queue.QueueFullException;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RandomSource;
-import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -22,24 +20,16 @@ public final class BackPressure {
     private static final Duration COMMIT_PAUSE_MAX = Duration.ofSeconds(2);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
+    /** Each pausing job prolongs the pauses by up to this time, so that thousands of jobs do not keep the ensemble busy. */
+    private static final long SPREAD_MILLIS = 2;
+
+    private final AtomicInteger pausing = new AtomicInteger();
     private final AtomicLong nextWarningMillis = new AtomicLong(Long.MIN_VALUE);
 
     /** Whether work has failed because a queue or a quota is full. */
     public static boolean isCauseOf(Throwable failure) {
         return JobFailures.hasCause(
                 failure, cause -> cause instanceof QueueFullException || QuotaWait.isExceeded(cause));
-    }
-
-    /** Whether the write that has found no room was a write to this queue. */
-    static boolean isIn(ZnodePath queue, Throwable full) {
-        return JobFailures.hasCause(full, cause -> (pathOf(cause) + "/").startsWith(queue + "/"));
-    }
-
-    private static String pathOf(Throwable full) {
-        if (full instanceof QueueFullException queue) {
-            return queue.path();
-        }
-        return full instanceof RefusedException refused ? Objects.requireNonNullElse(refused.path(), "") : "";
     }
 
     /**
@@ -73,6 +63,11 @@ public final class BackPressure {
         if (now >= next && nextWarningMillis.compareAndSet(next, now + WARNING_INTERVAL.toMillis())) {
             LOG.warn("{} is waiting for room, which costs no attempt: {}", job, full.getMessage());
         }
-        return Mono.delay(Duration.ofMillis(millis)).then();
+        return Mono.using(
+                pausing::getAndIncrement,
+                others -> Mono.delay(Duration.ofMillis(
+                                millis + RandomSource.current().nextLong(0, others * SPREAD_MILLIS + 1)))
+                        .then(),
+                others -> pausing.decrementAndGet());
     }
 }

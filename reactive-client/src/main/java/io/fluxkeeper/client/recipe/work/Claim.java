@@ -74,6 +74,7 @@ public final class Claim {
     private final @Nullable WorkThreads threads;
 
     private volatile boolean finished;
+    private volatile int bytesRead;
     private volatile @Nullable Operation result;
     private volatile Mono<Void> beforeEnd = Mono.empty();
 
@@ -149,6 +150,11 @@ public final class Claim {
         return attempt.fence();
     }
 
+    /** The size of the element's data, as far as it is in memory. */
+    int bytes() {
+        return element.data() != null ? element.data().length : bytesRead;
+    }
+
     /** The element's data. It is read separately only if the service could not include it. */
     public Mono<Optional<byte[]>> data() {
         return element.data() != null
@@ -156,6 +162,7 @@ public final class Claim {
                 : source.session
                         .raw()
                         .get(path().value())
+                        .doOnNext(read -> bytesRead = read.stat().dataLength())
                         .map(read -> Optional.ofNullable(read.data()))
                         .onErrorMap(NoNodeException.class, deleted -> new Lost());
     }

@@ -219,7 +219,7 @@ public final class QueueConsumer {
     private <R> Mono<List<R>> remove(Claim claim, List<R> results) {
         undelivered.addAndGet(results.size());
         Mono<Void> removed = claim.done()
-                .onErrorResume(QuotaWait::isExceeded, full -> commitWhenThereIsRoom(claim, full))
+                .onErrorResume(QuotaWait::isExceeded, full -> commitWhenThereIsRoom(claim))
                 .doOnSuccess(done -> {
                     failuresInARow.set(0);
                     failing.succeeded(claim.job());
@@ -230,9 +230,9 @@ public final class QueueConsumer {
                         .thenReturn(results);
     }
 
-    private Mono<Void> commitWhenThereIsRoom(Claim claim, Throwable full) {
+    private Mono<Void> commitWhenThereIsRoom(Claim claim) {
         return waitForRoom(
-                claim, full, claim.done().retryWhen(backPressure.ofCommit(claim.path(), any -> true, claim.lost())));
+                claim, claim.done().retryWhen(backPressure.ofCommit(claim.path(), any -> true, claim.lost())));
     }
 
     /** Work that has found no room runs again under the same claim, because the service counts claims and retries against the element. */
@@ -243,16 +243,14 @@ public final class QueueConsumer {
         Mono<Void> delay = Mono.defer(() -> backPressure.beforeRestart(claim.path(), why, restarts + 1));
         return waitForRoom(
                         claim,
-                        why,
                         Mono.firstWithSignal(interruption(claim), claim.renew().then(delay)))
                 // A stream that is to fail waits for its claims.
                 .then(Mono.defer(() -> failure.get() == null ? Mono.empty() : Mono.error(new Claim.Lost())));
     }
 
     /** A full quota may concern no other job, so the others go on. */
-    private Mono<Void> waitForRoom(Claim claim, Throwable full, Mono<Void> wait) {
-        return slots.whileWaiting(wait, BackPressure.isIn(spec.queue().path(), full))
-                .doFirst(() -> crashes.workEnded(claim));
+    private Mono<Void> waitForRoom(Claim claim, Mono<Void> wait) {
+        return slots.whileWaiting(wait, claim.bytes()).doFirst(() -> crashes.workEnded(claim));
     }
 
     /** Fails when a job that is not working must be given back. */

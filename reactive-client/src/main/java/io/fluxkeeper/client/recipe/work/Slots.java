@@ -16,18 +16,18 @@ import reactor.util.context.Context;
  * for {@link #SPARE_CLAIMS} claims more than it has slots, and each of those is withheld until a job waits. Thread-safe.
  */
 final class Slots {
-    /** How many jobs that wait for room elsewhere are replaced by new claims. Further ones wait too, but the consumer claims no more. */
-    private static final int WAITING_MAX = 100;
-
-    /** The same for all waiting jobs. One that waits for room in its own queue depends on the elements behind it. */
+    /** How many waiting jobs are replaced by new claims. Further ones wait too, but the consumer claims no more. */
     private static final int SPARE_CLAIMS = 10_000;
+
+    /** The same for the size of their elements, which stay in memory. */
+    private static final long SPARE_BYTES = 32L << 20;
 
     private final int claimsMax;
 
     // Guarded by this object's monitor.
     private long withheld;
-    private int waitingElsewhere;
-    private int waitingForOwnQueue;
+    private int replaced;
+    private long replacedBytes;
     private int free;
     private @Nullable Subscription upstream;
 
@@ -94,29 +94,32 @@ final class Slots {
     }
 
     /** Gives the calling job's slot to another job during the wait. */
-    Mono<Void> whileWaiting(Mono<Void> wait, boolean forOwnQueue) {
-        return Mono.using(
-                () -> this,
-                slots -> wait.doFirst(() -> countWaiting(forOwnQueue, 1)),
-                slots -> countWaiting(forOwnQueue, -1));
+    Mono<Void> whileWaiting(Mono<Void> wait, int bytes) {
+        return Mono.using(() -> tryReplace(bytes), isReplaced -> wait.doFirst(() -> grant(0)), isReplaced -> {
+            if (isReplaced) {
+                endReplacement(bytes);
+            }
+        });
     }
 
-    private void countWaiting(boolean forOwnQueue, int change) {
-        synchronized (this) {
-            if (forOwnQueue) {
-                waitingForOwnQueue += change;
-            } else {
-                waitingElsewhere += change;
-            }
+    private synchronized boolean tryReplace(int bytes) {
+        if (replaced == SPARE_CLAIMS || replacedBytes + bytes > SPARE_BYTES) {
+            return false;
         }
-        grant(0);
+        replaced++;
+        replacedBytes += bytes;
+        return true;
+    }
+
+    private synchronized void endReplacement(int bytes) {
+        replaced--;
+        replacedBytes -= bytes;
     }
 
     private void grant(long requested) {
         long granted;
         Subscription claims;
         synchronized (this) {
-            int replaced = Math.min(SPARE_CLAIMS, waitingForOwnQueue + Math.min(WAITING_MAX, waitingElsewhere));
             withheld += requested;
             granted = Math.max(0, withheld - (SPARE_CLAIMS - replaced));
             withheld -= granted;

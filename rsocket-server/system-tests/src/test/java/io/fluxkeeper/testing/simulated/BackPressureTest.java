@@ -227,7 +227,7 @@ class BackPressureTest {
     @ValueSource(booleans = {false, true})
     void blockedJobsHoldUpNoOther(boolean atCommit) {
         simulate((ensemble, client) -> {
-            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 100)).then(QUEUE.put(client, -1)));
+            ensemble.await(limit(client, "/tenant", 1).then(fill(client, 500)).then(QUEUE.put(client, -1)));
             List<Integer> done = new ArrayList<>();
             QUEUE.attempts(1)
                     .process(client, 4, job -> {
@@ -244,13 +244,13 @@ class BackPressureTest {
 
             ensemble.await(client.admin().deleteQuota("/tenant"));
 
-            ensemble.runUntil(() -> done.size() == 101, ofSeconds(20));
+            ensemble.runUntil(() -> done.size() == 501, ofSeconds(20));
         });
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aConsumerWithTooManyWaitingJobsClaimsNoMore(boolean atCommit) {
+    void manyWaitingJobsLoseNoAttempt(boolean atCommit) {
         simulate((ensemble, client) -> {
             ensemble.await(limit(client, "/tenant", 1).then(fill(client, 150)));
             Set<Integer> begun = new HashSet<>();
@@ -267,7 +267,7 @@ class BackPressureTest {
             CompletableFuture<Void> done = consumer.take(150).then().toFuture();
             ensemble.runFor(ofSeconds(22));
             assertThat(done).isNotDone();
-            assertThat(begun).hasSize(104);
+            assertThat(begun).hasSize(150);
 
             ensemble.await(client.admin().deleteQuota("/tenant"));
 
