@@ -154,6 +154,8 @@ class ArchitectureTest {
                 "session",
                 "watch",
                 "undo",
+                "past",
+                "timeline",
                 "valuestore",
                 "state",
                 "repair",
@@ -176,6 +178,18 @@ class ArchitectureTest {
                         .check(CORE);
             }
         }
+    }
+
+    /** Replicated rules can never change, so they must not use code that can. */
+    @Test
+    void replicatedStateDoesNotDependOnReadingThePastOrOnTheTimeline() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.fluxkeeper.core.undo..", "io.fluxkeeper.core.state..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.fluxkeeper.core.past..", "io.fluxkeeper.core.timeline..")
+                .check(CORE);
     }
 
     @Test

@@ -135,6 +135,9 @@ public final class SemanticsVersion {
     /** Adds the operation with which a restored znode gets its versions back. */
     public static final int RESTORED_VERSIONS = 8;
 
+    /** Each record of the undo log names the client that replaced or deleted its znode. */
+    public static final int UNDO_AUTHORS = 9;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 
@@ -142,6 +145,6 @@ public final class SemanticsVersion {
 
     /** The newest version that this release supports. It also supports all earlier ones. */
     public static int known() {
-        return BLOCK_PLACEHOLDERS;
+        return UNDO_AUTHORS;
     }
 }

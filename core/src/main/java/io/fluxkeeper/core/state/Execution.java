@@ -138,7 +138,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         List<Change> changes = List.of();
         if (outcome.plan != null) {
             WriteStamp stamp = transaction.body().stamp();
-            undo.writtenBy(stamp == null ? null : stamp.session());
+            undo.writtenBy(
+                    stamp == null ? null : stamp.session(), transaction.body().identities());
             outcome.plan.reportReplaced(undo);
             tree.install(outcome.plan, rows);
             changes = outcome.plan.changes();

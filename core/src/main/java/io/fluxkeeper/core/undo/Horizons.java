@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Records what the undo log has dropped. A horizon is the newest transaction whose record may be missing, for all paths or for those
  * of a {@link Labels label}. The past of those paths is complete from that transaction on.
  */
-final class Horizons extends SmallRow {
+public final class Horizons extends SmallRow {
     static final String KEY = "horizons";
 
     /** Beyond this many, the two most similar labels are merged, which may shorten the past of paths between them. */
@@ -83,11 +83,11 @@ final class Horizons extends SmallRow {
     }
 
     /** The horizon of all paths. */
-    Moment all() {
+    public Moment all() {
         return all;
     }
 
-    Moment steadyFrom() {
+    public Moment steadyFrom() {
         return steadyFrom;
     }
 
@@ -160,10 +160,10 @@ final class Horizons extends SmallRow {
     }
 
     /** The horizon of some paths, and the directory that it belongs to; null for the horizon of all paths. */
-    record Limit(Moment moment, @Nullable String directory) {}
+    public record Limit(Moment moment, @Nullable String directory) {}
 
     /** Returns the latest horizon of the paths whose labels pass the test. */
-    Limit of(Predicate<String> labels) {
+    public Limit of(Predicate<String> labels) {
         Limit latest = new Limit(all, null);
         for (Horizon horizon : byLabel) {
             if (horizon.moment.zxid() > latest.moment.zxid() && labels.test(horizon.label)) {
@@ -173,7 +173,7 @@ final class Horizons extends SmallRow {
         return latest;
     }
 
-    void forEach(BiConsumer<String, Moment> visitor) {
+    public void forEach(BiConsumer<String, Moment> visitor) {
         byLabel.forEach(horizon -> visitor.accept(horizon.label, horizon.moment));
     }
 
@@ -182,7 +182,7 @@ final class Horizons extends SmallRow {
     }
 
     /** The zxid of each purge, by label. */
-    Map<String, Long> purges() {
+    public Map<String, Long> purges() {
         Map<String, Long> purges = new TreeMap<>();
         byLabel.forEach(horizon -> {
             if (horizon.purged) {

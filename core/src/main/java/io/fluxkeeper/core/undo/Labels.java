@@ -9,9 +9,9 @@ import java.util.function.Predicate;
  * key is a digit for the depth, the path with U+0001 for each slash, and U+0000. Since no key is a prefix of another, a whole key is
  * the label of one path.
  */
-final class Labels {
+public final class Labels {
     /** Takes the place of the digit in a label that covers all depths. */
-    static final char ANY_DEPTH = '*';
+    public static final char ANY_DEPTH = '*';
 
     /** Deeper paths share this depth's digit. */
     private static final int DEPTH_MAX = 8;
@@ -21,7 +21,7 @@ final class Labels {
 
     private static final int SEQUENCE_DIGITS = 10;
 
-    static final char SLASH = StateTable.SLASH_IN_KEYS;
+    public static final char SLASH = StateTable.SLASH_IN_KEYS;
     static final char END = '\0';
 
     private Labels() {}
@@ -55,7 +55,7 @@ final class Labels {
         return tier == Tier.UNRANKED ? stored : ANY_DEPTH + stored.substring(1);
     }
 
-    static String sortKey(String path) {
+    public static String sortKey(String path) {
         return digitOf(path) + keyOf(path) + END;
     }
 
@@ -71,16 +71,16 @@ final class Labels {
     }
 
     /** Returns a string that sorts in path order. */
-    static String keyOf(String path) {
+    public static String keyOf(String path) {
         return path.replace('/', SLASH);
     }
 
-    static String pathOf(String key) {
+    public static String pathOf(String key) {
         return key.replace(SLASH, '/');
     }
 
     /** The depth of a path; 0 for the root. */
-    static int depthOf(String path) {
+    public static int depthOf(String path) {
         return depthOf(path, Integer.MAX_VALUE);
     }
 
@@ -93,7 +93,7 @@ final class Labels {
     }
 
     /** The text with which the {@link #keyOf keys} of all of the label's paths start. */
-    static String prefixOf(String label) {
+    public static String prefixOf(String label) {
         return label.substring(1, label.length() - (isOnePath(label) ? 1 : 0));
     }
 
@@ -102,7 +102,7 @@ final class Labels {
     }
 
     /** The deepest path whose subtree contains all of the label's paths. */
-    static String directoryOf(String label) {
+    public static String directoryOf(String label) {
         String prefix = prefixOf(label);
         int end = isOnePath(label) ? prefix.length() : prefix.lastIndexOf(SLASH);
         return end <= 0 ? "/" : pathOf(prefix.substring(0, end));
@@ -127,7 +127,7 @@ final class Labels {
     }
 
     /** Returns a test for the labels that can have a path at most {@code depth} levels below {@code top}. */
-    static Predicate<String> touching(String top, int depth) {
+    public static Predicate<String> touching(String top, int depth) {
         int first = depthOf(top, DEPTH_MAX);
         long last = (long) depthOf(top) + depth;
         List<String> subtree = depth == 0 ? List.of(sortKey(top)) : ofSubtree(top);
@@ -139,13 +139,13 @@ final class Labels {
     }
 
     /** Returns a test for the labels that can have an ancestor of a path. */
-    static Predicate<String> above(String path) {
+    public static Predicate<String> above(String path) {
         String key = keyOf(path);
         char depth = digitOf(path);
         return label -> label.charAt(0) <= depth && key.startsWith(prefixOf(label));
     }
 
-    static int commonLength(String first, String second) {
+    public static int commonLength(String first, String second) {
         int length = 0;
         while (length < first.length() && length < second.length() && first.charAt(length) == second.charAt(length)) {
             length++;

@@ -7,7 +7,7 @@ import java.util.List;
  * How long a version was current. A <em>restore point</em> is a multiple of a period on the leader's clock. The versions that were
  * current at one such point take at most the tree's size, however many others came and went.
  */
-enum Lifetime {
+public enum Lifetime {
     /** It lasted less than a second, or is one of many versions of a busy znode. */
     FLEETING(0, 0),
     /** It was not current at a full minute. */
@@ -18,7 +18,7 @@ enum Lifetime {
 
     private static final List<Lifetime> LONGEST_FIRST = List.of(SIX_HOURS, QUARTER_HOUR, MINUTE);
 
-    final long periodMillis;
+    public final long periodMillis;
 
     /** For how long after an accident the restore point before it is kept, even beyond the default room. */
     private final long promisedMillis;
@@ -40,33 +40,33 @@ enum Lifetime {
     }
 
     /** The lifetimes that have restore points. */
-    static List<Lifetime> periodic() {
+    public static List<Lifetime> periodic() {
         return LONGEST_FIRST;
     }
 
     /** The shortest lifetime of a version that can have been current at this point. */
-    static Lifetime neededAt(PointInTime point) {
+    public static Lifetime neededAt(PointInTime point) {
         Long millis = point.timeMillis();
         Lifetime period = millis == null ? BRIEF : spanning(millis, millis + 1);
         return period == BRIEF ? FLEETING : period;
     }
 
     /** The last restore point that is not after this time. */
-    long pointUpTo(long millis) {
+    public long pointUpTo(long millis) {
         return Math.floorDiv(millis, periodMillis) * periodMillis;
     }
 
     /** The first restore point that is not before this time. */
-    long pointFrom(long millis) {
+    public long pointFrom(long millis) {
         return pointUpTo(millis + periodMillis - 1);
     }
 
-    boolean isPromisedBeyond(long retentionMillis) {
+    public boolean isPromisedBeyond(long retentionMillis) {
         return promisedMillis > retentionMillis;
     }
 
     /** Whether a promised restore point may need a version that was replaced at that time. */
-    boolean isPromised(long replacedMillis, long nowMillis) {
+    public boolean isPromised(long replacedMillis, long nowMillis) {
         return promisedMillis > 0 && replacedMillis > pointUpTo(nowMillis - promisedMillis);
     }
 }

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 
 /** A transaction and its timestamp. */
-record Moment(long zxid, long timeMillis) {
-    static Moment later(Moment first, Moment second) {
+public record Moment(long zxid, long timeMillis) {
+    public static Moment later(Moment first, Moment second) {
         return second.zxid > first.zxid ? second : first;
     }
 

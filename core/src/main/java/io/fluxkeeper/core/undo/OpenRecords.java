@@ -63,9 +63,16 @@ final class OpenRecords {
         return sum;
     }
 
-    void add(Moment replaced, String path, Znode znode, Tier tier, boolean deleted, int writer) {
+    void add(
+            Moment replaced,
+            String path,
+            Znode znode,
+            Tier tier,
+            boolean deleted,
+            int writer,
+            @Nullable Author author) {
         int from = out.size();
-        UndoRecords.write(out, replaced, path, znode, tier, deleted, writer);
+        UndoRecords.write(out, replaced, path, znode, tier, deleted, writer, author);
         added(replaced, path, tier, from, UndoRecords.blobBytesOf(znode));
     }
 

@@ -24,6 +24,9 @@ final class Room extends SmallRow {
 
     private static final long ZNODES_MASK = (1 << 10) - 1;
 
+    /** {@link UndoLog#shrink} leaves the log's limit divided by this number. */
+    private static final int SHRUNK_DIVISOR = 128;
+
     /** The operator's limit; 0 if there is none. It is stored with the settings. */
     long limit;
 
@@ -93,6 +96,10 @@ final class Room extends SmallRow {
 
     long bytesMax() {
         return limit == 0 ? defaultBytes() : limit;
+    }
+
+    long shrunkBytes() {
+        return (limit > 0 ? limit : BASE_BYTES) / SHRUNK_DIVISOR;
     }
 
     /** The newest blocks of this weight are kept, except for those beyond {@link #fleetingBytesMax}. */

@@ -9,7 +9,7 @@ import java.util.List;
  * a delete or an ACL change, leaves no such trace. It also has the last ACL, version and counter, so its lifetime counts from the
  * znode's creation.
  */
-enum Tier {
+public enum Tier {
     FLEETING_VALUES('a', Lifetime.FLEETING, 1),
     BRIEF_VALUES('b', Lifetime.BRIEF, 4),
     MINUTE_VALUES('c', Lifetime.MINUTE, 8),
@@ -25,12 +25,12 @@ enum Tier {
     /** What semantics version 7 has recorded. */
     UNRANKED('*', Lifetime.SIX_HOURS, 64);
 
-    static final List<Tier> ALL = List.of(values());
+    public static final List<Tier> ALL = List.of(values());
 
     /** Stored in records, and as the first character of a block's label. */
     final char code;
 
-    final Lifetime lifetime;
+    public final Lifetime lifetime;
 
     /** The tier's relative share of a full log. */
     final int share;
@@ -55,7 +55,7 @@ enum Tier {
         };
     }
 
-    boolean holdsValues() {
+    public boolean holdsValues() {
         return compareTo(SIX_HOUR_VALUES) <= 0;
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * Which paths have had records in the blocks of one tier, and up to where those blocks are dropped. A block mixes many paths, so
  * its own label would blame quiet subtrees for a gap.
  */
-final class TierPaths extends SmallRow {
+public final class TierPaths extends SmallRow {
     static final String KEY_PREFIX = "tier-";
 
     /** Beyond this many, the most similar labels are merged until half are left. */
@@ -99,10 +99,10 @@ final class TierPaths extends SmallRow {
         }
     }
 
-    /** Whether any block can have a record after the cut for these labels. */
-    boolean hasAfter(Cut cut, Predicate<String> labels) {
+    /** Whether any block can have a record of such a transaction for these labels. */
+    public boolean hasAny(Predicate<Moment> transactions, Predicate<String> labels) {
         return newest.entrySet().stream()
-                .anyMatch(label -> cut.isBefore(label.getValue()) && labels.test(label.getKey()));
+                .anyMatch(label -> transactions.test(label.getValue()) && labels.test(label.getKey()));
     }
 
     /** Returns the later of a horizon and the newest record of these labels that may have been dropped. */
@@ -118,7 +118,7 @@ final class TierPaths extends SmallRow {
     }
 
     /** Visits each label with its newest record that may have been dropped. */
-    void forEachDropped(BiConsumer<String, Moment> visitor) {
+    public void forEachDropped(BiConsumer<String, Moment> visitor) {
         newest.forEach((label, last) -> visitor.accept(label, last.zxid() < dropped.zxid() ? last : dropped));
     }
 

@@ -17,10 +17,10 @@ public final class UndoBlock {
     private final String key;
     private final long sealedBy;
     private final int number;
-    final Tier tier;
-    final String label;
+    public final Tier tier;
+    public final String label;
     final long firstZxid;
-    final Moment last;
+    public final Moment last;
 
     /** The size of the row and of the blobs that it keeps on disk. */
     final long weight;
@@ -103,7 +103,7 @@ public final class UndoBlock {
         return new BinaryWriter(Integer.BYTES + BinaryWriter.utf8Length(label) + recordBytes).writeString(label);
     }
 
-    static UndoRecords recordsOf(byte[] row) {
+    public static UndoRecords recordsOf(byte[] row) {
         BinaryReader in = new BinaryReader(row);
         in.skip(in.readInt());
         return new UndoRecords(row, in.position(), row.length);

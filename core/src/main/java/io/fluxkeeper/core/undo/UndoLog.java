@@ -9,8 +9,10 @@ import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -33,12 +35,6 @@ public final class UndoLog implements TreePlan.Replacements {
     /** How far expiry advances in one minute at most, so that a clock that jumps ahead does not empty the log at once. */
     static final long EXPIRY_STEP_MILLIS = 3_600_000;
 
-    /** {@link #shrink} leaves the log's limit divided by this number. */
-    private static final int SHRUNK_DIVISOR = 128;
-
-    /** When the default room shrinks, one step drops at most this many blocks, so that no transaction takes long. */
-    private static final int DROPS_MAX = 256;
-
     private static final String SYSTEM = "/zookeeper";
 
     /** Hashes a byte range of a row. */
@@ -51,13 +47,13 @@ public final class UndoLog implements TreePlan.Replacements {
     final SealedBlocks blocks;
     private final BriefVersions brief;
     private final LastPurge lastPurge;
-    final Retention retention;
+    final Room room;
+    final TierIndex tiers;
 
-    /** Decides what to drop until the log is {@link #tiered}. */
-    private final SubtreeShares subtrees = new SubtreeShares();
+    /** The semantics version whose rules apply. */
+    private int version = SemanticsVersion.UNDO;
 
-    /** Whether the rules of {@link SemanticsVersion#RESTORE_POINTS} apply. */
-    private boolean tiered;
+    private Retention retention;
 
     /**
      * The first transaction whose blocks may go to the store ahead of a checkpoint. The store must have been given a tiered log before,
@@ -65,11 +61,8 @@ public final class UndoLog implements TreePlan.Replacements {
      */
     private long aheadFrom = Long.MAX_VALUE;
 
-    /** The small rows of this semantics version, without the horizons. */
-    private final List<SmallRow> smallRows = new ArrayList<>();
-
-    private final Consumer<byte[]> seal = this::addBlock;
-    private final BiConsumer<TierGroup, byte[]> sealTier = this::addBlock;
+    final Consumer<byte[]> seal = this::addBlock;
+    final BiConsumer<TierGroup, byte[]> sealTier = this::addBlock;
 
     /** Null until the first transaction that the log covers. */
     @Nullable Horizons horizons;
@@ -79,38 +72,46 @@ public final class UndoLog implements TreePlan.Replacements {
     private long zxid;
     private long timeMillis;
     private long copiedBytes;
-    private int writer;
+    private @Nullable SessionId session;
+    private List<Identity> identities = List.of();
+
+    /** The current transaction's author; null until a record needs it. */
+    private @Nullable Author author;
 
     public UndoLog(Hash hashes) {
         this.hashes = hashes;
         open = new OpenRecords(hashes);
-        blocks = new SealedBlocks(hashes, subtrees);
         brief = new BriefVersions(hashes);
         lastPurge = new LastPurge(hashes);
-        retention = new Retention(hashes);
-        smallRows.add(brief);
+        room = new Room(hashes);
+        tiers = new TierIndex(hashes);
+        retention = retentionOf(version);
+        blocks = new SealedBlocks(hashes, retention.order());
+    }
+
+    private Retention retentionOf(int semanticsVersion) {
+        return semanticsVersion < SemanticsVersion.RESTORE_POINTS
+                ? new SubtreeRetention(room, brief)
+                : new TieredRetention(room, brief, tiers);
     }
 
     /** Whether a path is at or below {@code /zookeeper}, where nothing is recorded: users, members and quotas must not come back. */
-    static boolean isSystem(String path) {
+    public static boolean isSystem(String path) {
         return path.startsWith(SYSTEM) && (path.length() == SYSTEM.length() || path.charAt(SYSTEM.length()) == '/');
     }
 
     /** Sets the limits of a log that was loaded from the store. */
     public void configure(int semanticsVersion, long keptMillis, long weightMax) {
         retentionMillis = keptMillis;
-        retention.room.limit = weightMax;
-        if (semanticsVersion >= SemanticsVersion.RESTORE_POINTS) {
-            useTiers();
-        }
+        room.limit = weightMax;
+        raiseVersion(semanticsVersion);
     }
 
-    private void useTiers() {
-        if (!tiered) {
-            tiered = true;
-
-            blocks.orderBy(retention.shares);
-            smallRows.addAll(retention.rows());
+    private void raiseVersion(int semanticsVersion) {
+        if (semanticsVersion > version) {
+            version = semanticsVersion;
+            retention = retentionOf(version);
+            blocks.orderBy(retention.order());
         }
     }
 
@@ -118,13 +119,12 @@ public final class UndoLog implements TreePlan.Replacements {
     public void reconfigure(int semanticsVersion, long keptMillis, long weightMax) {
         boolean wasEnabled = isEnabled();
         boolean otherRetention = keptMillis != retentionMillis;
-        int rowsBefore = smallRows.size();
+        int rowsBefore = retention.rows().size();
+        boolean notedPurges = version >= SemanticsVersion.RESTORE_POINTS;
         configure(semanticsVersion, keptMillis, weightMax);
-        smallRows.subList(rowsBefore, smallRows.size()).forEach(SmallRow::changed);
+        retention.rows().stream().skip(rowsBefore).forEach(SmallRow::changed);
         Horizons dropped = horizons;
-        if (dropped != null
-                && smallRows.size() > rowsBefore
-                && !dropped.purges().isEmpty()) {
+        if (dropped != null && !notedPurges && !dropped.purges().isEmpty()) {
             notePurge(); // the purges of semantics version 7 have left their data in the files
         }
         if (dropped != null && otherRetention) {
@@ -137,11 +137,11 @@ public final class UndoLog implements TreePlan.Replacements {
         fitIntoRoom();
     }
 
-    long hashOfPath(String path) {
+    public long hashOfPath(String path) {
         return hashes.of(path, new byte[0], 0, 0);
     }
 
-    long retentionMillis() {
+    public long retentionMillis() {
         return retentionMillis;
     }
 
@@ -163,7 +163,7 @@ public final class UndoLog implements TreePlan.Replacements {
         if (dropped == null && isEnabled()) {
             dropped = new Horizons(hashes, before.value(), now(), millis - retentionMillis);
             horizons = dropped;
-            smallRows.forEach(SmallRow::changed); // they count towards the digest from now on
+            retention.rows().forEach(SmallRow::changed); // they count towards the digest from now on
         } else if (dropped == null) {
             return;
         } else if (millis < beforeMillis) {
@@ -173,17 +173,26 @@ public final class UndoLog implements TreePlan.Replacements {
         if (newMinute) {
             expire(dropped, Math.min(millis - retentionMillis, dropped.expiredMillis() + EXPIRY_STEP_MILLIS));
         }
-        if (tiered) {
-            if (newMinute) {
-                retention.room.startMinute(dropped.expiredMillis(), retentionMillis);
-            }
-            retention.room.measure(tree);
-        }
+        retention.begin(dropped, newMinute, retentionMillis, tree);
     }
 
-    /** Names the session of the current transaction; null if it has none. */
-    public void writtenBy(@Nullable SessionId session) {
-        writer = session == null ? UndoRecords.UNKNOWN_WRITER : UndoRecords.writerOf(session);
+    /** Names the client of the current transaction. The ensemble's own transactions have neither a session nor identities. */
+    public void writtenBy(@Nullable SessionId clientSession, List<Identity> clientIdentities) {
+        session = clientSession;
+        identities = clientIdentities;
+        author = null;
+    }
+
+    private @Nullable Author author() {
+        if (author == null && version >= SemanticsVersion.UNDO_AUTHORS) {
+            author = Author.of(session, identities);
+        }
+        return author;
+    }
+
+    /** The time by expiry's clock, which does not jump ahead, so that a wrong clock does not end a promise. */
+    long expiryClockMillis() {
+        return Math.min(timeMillis, Objects.requireNonNull(horizons).expiredMillis() + retentionMillis);
     }
 
     private Moment now() {
@@ -200,7 +209,7 @@ public final class UndoLog implements TreePlan.Replacements {
             dropped.raiseAll(newest);
         }
         dropped.expiredUpTo(upToMillis);
-        retention.forget((label, last) -> last.zxid() <= dropped.all().zxid());
+        tiers.forget((label, last) -> last.zxid() <= dropped.all().zxid());
     }
 
     /** Records a znode, unless it is ephemeral or only its children change. A created znode needs no record: its czxid tells. */
@@ -214,11 +223,8 @@ public final class UndoLog implements TreePlan.Replacements {
         if (after != null && overwritten && before.hasMzxidOf(after)) {
             return;
         }
-        Tier tier = tiered
-                ? Retention.tierOf(
-                        before, after, timeMillis, dropped.steadyFrom().zxid())
-                : Tier.UNRANKED;
-        if (overwritten && !admit(path, before, tier)) {
+        Tier tier = retention.tierOf(dropped, before, after, timeMillis);
+        if (overwritten && !retention.admit(path, before, tier, timeMillis)) {
             return;
         }
         copiedBytes += before.heldBytes();
@@ -228,15 +234,8 @@ public final class UndoLog implements TreePlan.Replacements {
             dropped.raise(Labels.of(path), now(), false);
             return;
         }
-        open.add(now(), path, before, tier, !before.isSameZnodeAs(after), writer);
+        open.add(now(), path, before, tier, !before.isSameZnodeAs(after), UndoRecords.writerOf(session), author());
         fitIntoRoom();
-    }
-
-    private boolean admit(String path, Znode overwritten, Tier tier) {
-        return tier == Tier.UNRANKED
-                ? brief.admit(path, overwritten, timeMillis)
-                : retention.room.admit(
-                        tier, (long) UndoRecords.OVERHEAD_BYTES + path.length() + overwritten.dataLength());
     }
 
     private void addBlock(byte[] row) {
@@ -245,44 +244,25 @@ public final class UndoLog implements TreePlan.Replacements {
 
     private void addBlock(TierGroup group, byte[] row) {
         addBlock(row);
-        TierPaths paths = retention.pathsOf(group.tier());
+        TierPaths paths = tiers.pathsOf(group.tier());
         if (paths != null) {
             paths.sealed(group);
         }
     }
 
     private void fitIntoRoom() {
-        fitInto(retention.room.bytesMax(), retention.room.limit > 0);
+        fitInto(room.bytesMax(), room.limit > 0);
     }
 
-    /** @param binding whether the weight is a limit that wins over the promised restore points */
     private void fitInto(long weightMax, boolean binding) {
-        if (horizons == null) {
-            return;
-        }
-        if (!tiered) {
-            open.sealIfFull(weightMax, seal);
-            for (UndoBlock victim; (victim = subtrees.excess(blocks, weightMax - open.weight())) != null; ) {
-                drop(victim);
-            }
-            return;
-        }
-        if (!open.sealTierIfFull(weightMax, sealTier) && !binding) {
-            return;
-        }
-        // Expiry's clock does not jump ahead, so a wrong one does not end a promise.
-        long nowMillis = Math.min(timeMillis, horizons.expiredMillis() + retentionMillis);
-        for (int drops = 0; binding || drops < DROPS_MAX; drops++) {
-            UndoBlock victim = retention.excess(blocks, weightMax - open.weight(), binding, nowMillis);
-            if (victim == null) {
-                return;
-            }
-            evict(victim);
+        if (horizons != null) {
+            retention.fitInto(this, weightMax, binding);
         }
     }
 
-    private void evict(UndoBlock oldest) {
-        TierPaths paths = retention.pathsOf(oldest.tier);
+    /** Drops the oldest block of a tier or subtree, and records the gap. */
+    void evict(UndoBlock oldest) {
+        TierPaths paths = tiers.pathsOf(oldest.tier);
         if (paths == null) {
             drop(oldest);
         } else {
@@ -298,24 +278,22 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** Whether {@link #shrink} would free anything. */
     public boolean canShrink() {
-        return weight() > shrunkBytes();
+        return weight() > room.shrunkBytes();
     }
 
-    private long shrunkBytes() {
-        return (retention.room.limit > 0 ? retention.room.limit : Room.BASE_BYTES) / SHRUNK_DIVISOR;
-    }
-
-    /** The weight of the largest delete that a full log keeps; null if it keeps any. Semantics version 7 drops large subtrees first. */
+    /** The weight of the largest delete that a full log keeps; null if it keeps any. */
     public @Nullable Long undoableBytes() {
-        if (!tiered) {
-            return shrunkBytes();
-        }
-        return retention.room.limit == 0 ? null : retention.room.limit / 4 * 3;
+        return retention.undoableBytes();
+    }
+
+    /** What the records of all znodes would take. */
+    public static long weightOf(ZnodeTree tree) {
+        return Room.weightOf(tree);
     }
 
     /** Drops most of the past, which releases its blobs. */
     public void shrink() {
-        fitInto(shrunkBytes(), true);
+        fitInto(room.shrunkBytes(), true);
     }
 
     /** The length of all paths whose past has been cut, which one row holds until that past would have expired. */
@@ -336,7 +314,7 @@ public final class UndoLog implements TreePlan.Replacements {
         for (String label : Labels.ofSubtree(top.value())) {
             open.removeIf(record -> Labels.includesPath(label, record.path()));
             blocks.removeIf(block -> Labels.includes(label, block.label));
-            retention.forget((other, last) -> Labels.includes(label, other));
+            tiers.forget((other, last) -> Labels.includes(label, other));
             dropped.raise(label, now(), true);
         }
     }
@@ -360,7 +338,7 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private void notePurge() {
-        if (tiered) {
+        if (version >= SemanticsVersion.RESTORE_POINTS) {
             lastPurge.set(zxid);
         }
     }
@@ -368,6 +346,30 @@ public final class UndoLog implements TreePlan.Replacements {
     /** The last transaction that removed purged data from the state, which older files may still hold; zero if there is none. */
     public Zxid lastPurge() {
         return lastPurge.zxid();
+    }
+
+    /** Returns null until the first transaction that the log covers. */
+    public @Nullable Horizons horizons() {
+        return horizons;
+    }
+
+    public TierIndex tiers() {
+        return tiers;
+    }
+
+    /** The records that are in no block yet. */
+    public UndoRecords openRecords() {
+        return open.records();
+    }
+
+    /** Returns a view of the blocks whose keys follow this one, in key order. */
+    public Collection<UndoBlock> blocksAfter(String key) {
+        return Collections.unmodifiableCollection(blocks.after(key));
+    }
+
+    /** The key of the newest block; empty if there is none. */
+    public String lastKey() {
+        return blocks.lastKey();
     }
 
     /** Whether the block with this key is part of the log. */
@@ -402,6 +404,7 @@ public final class UndoLog implements TreePlan.Replacements {
             return sum;
         }
         sum += horizons.hash() + open.hash() + blocks.hash();
+        List<SmallRow> smallRows = retention.rows();
         for (int i = 0; i < smallRows.size(); i++) {
             sum += smallRows.get(i).hash();
         }
@@ -434,12 +437,13 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** Reports the rows that have changed since the last call. */
     public void flushRows(Consumer<StateChange> rows) {
-        if (tiered) {
+        if (version >= SemanticsVersion.RESTORE_POINTS) {
             aheadFrom = Math.min(aheadFrom, zxid + 1);
         }
         lastPurge.flush(rows);
         if (horizons != null) {
             horizons.flush(rows);
+            List<SmallRow> smallRows = retention.rows();
             for (int i = 0; i < smallRows.size(); i++) {
                 smallRows.get(i).flush(rows);
             }
@@ -461,7 +465,7 @@ public final class UndoLog implements TreePlan.Replacements {
             return;
         }
         rows.accept(horizons.row());
-        smallRows.forEach(row -> rows.accept(row.row()));
+        retention.rows().forEach(row -> rows.accept(row.row()));
         rows.accept(open.row());
         for (UndoBlock block : blocks.after("")) {
             byte[] bytes = block.bytes;
@@ -490,12 +494,13 @@ public final class UndoLog implements TreePlan.Replacements {
             case LastPurge.KEY -> lastPurge.restore(new BinaryReader(row));
             case OpenRecords.KEY -> open.restore(row);
             case Room.KEY -> {
-                useTiers(); // the loader needs the digest before it applies the settings
-                retention.room.restore(new BinaryReader(row));
+                raiseVersion(
+                        SemanticsVersion.RESTORE_POINTS); // the loader needs the digest before it applies the settings
+                room.restore(new BinaryReader(row));
             }
             default -> {
                 TierPaths paths = key.startsWith(TierPaths.KEY_PREFIX)
-                        ? retention.pathsOf(Tier.ofCode(key.charAt(key.length() - 1)))
+                        ? tiers.pathsOf(Tier.ofCode(key.charAt(key.length() - 1)))
                         : null;
                 if (paths == null) {
                     blocks.restore(key, row);

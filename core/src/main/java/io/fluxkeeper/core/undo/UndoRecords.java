@@ -8,14 +8,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor over encoded undo records. A record is a znode, its path, and the transaction that replaced or deleted it. */
-final class UndoRecords {
-    /** An upper bound on a record's size without its path, ACL and data. */
+public final class UndoRecords {
+    /** An upper bound on a record's size without its author, path, ACL and data. */
     static final int OVERHEAD_BYTES = 136;
+
+    /** Set in a record's tag if an {@link Author} follows it. The writer's bits then hold the author's length. */
+    private static final int AUTHORED = 1 << 7;
 
     /** Set in a record's tag if the transaction deleted the znode. */
     private static final int DELETED = 1 << 8;
 
-    static final int UNKNOWN_WRITER = 0;
+    public static final int UNKNOWN_WRITER = 0;
 
     /** The tag of a delete has a hash of its session from this bit on. */
     private static final int WRITER_SHIFT = 9;
@@ -33,6 +36,7 @@ final class UndoRecords {
     private int tag;
 
     private Moment replaced = new Moment(0, 0);
+    private int authorAt;
     private int pathAt;
 
     /** Null until it is asked for, because indexing a block needs no paths. */
@@ -43,11 +47,27 @@ final class UndoRecords {
         this.in = new BinaryReader(bytes, from, to - from);
     }
 
+    /**
+     * @param writer what a delete of semantics version 8 records
+     * @param author null before semantics version 9
+     */
     static void write(
-            BinaryWriter out, Moment replaced, String path, Znode znode, Tier tier, boolean deleted, int writer) {
+            BinaryWriter out,
+            Moment replaced,
+            String path,
+            Znode znode,
+            Tier tier,
+            boolean deleted,
+            int writer,
+            @Nullable Author author) {
         int start = out.size();
         replaced.writeTo(out.writeInt(0));
-        if (tier != Tier.UNRANKED) {
+        if (author != null) {
+            int tagAt = out.size();
+            author.writeTo(out.writeInt(0));
+            int length = out.size() - tagAt - Integer.BYTES;
+            out.setInt(tagAt, -(tier.code | AUTHORED | (deleted ? DELETED : 0) | length << WRITER_SHIFT));
+        } else if (tier != Tier.UNRANKED) {
             out.writeInt(-(tier.code | (deleted ? DELETED | writer << WRITER_SHIFT : 0)));
         }
         out.writeInt(blobBytesOf(znode)).writeString(path);
@@ -55,8 +75,8 @@ final class UndoRecords {
         out.setInt(start, out.size() - start - Integer.BYTES);
     }
 
-    static int writerOf(SessionId session) {
-        return 1 + Math.floorMod(session.value() * 0x9e3779b97f4a7c15L, WRITERS);
+    static int writerOf(@Nullable SessionId session) {
+        return session == null ? UNKNOWN_WRITER : 1 + Math.floorMod(session.value() * 0x9e3779b97f4a7c15L, WRITERS);
     }
 
     static int blobBytesOf(Znode znode) {
@@ -68,7 +88,7 @@ final class UndoRecords {
      *
      * @throws MalformedBytesException if the bytes are not a record
      */
-    boolean next() {
+    public boolean next() {
         if (in.remaining() == 0) {
             return false;
         }
@@ -77,6 +97,8 @@ final class UndoRecords {
         replaced = Moment.read(in);
         int first = in.readInt();
         tag = first < 0 ? -first : 0;
+        authorAt = in.position();
+        in.skip(authorLength());
         blobBytes = first < 0 ? in.readInt() : first;
         pathAt = in.position();
         path = null;
@@ -86,32 +108,44 @@ final class UndoRecords {
         return true;
     }
 
-    Moment replaced() {
+    public Moment replaced() {
         return replaced;
     }
 
-    Tier tier() {
-        return Tier.ofCode((char) (tag & (DELETED - 1)));
+    public Tier tier() {
+        return Tier.ofCode((char) (tag & (AUTHORED - 1)));
     }
 
     /** Whether the transaction deleted the znode. A record of {@link Tier#UNRANKED} does not tell, and returns false. */
-    boolean isDelete() {
+    public boolean isDelete() {
         return (tag & DELETED) != 0;
     }
 
-    /** A hash of the session that deleted the znode, or {@link #UNKNOWN_WRITER}. */
-    int writer() {
-        return tag >>> WRITER_SHIFT;
+    private int authorLength() {
+        return (tag & AUTHORED) == 0 ? 0 : tag >>> WRITER_SHIFT;
     }
 
-    String path() {
+    /** Returns null for a record from before semantics version 9. */
+    public @Nullable Author author() {
+        return authorLength() == 0 ? null : Author.read(bytes, authorAt, authorLength());
+    }
+
+    /** A hash of the transaction's session, or {@link #UNKNOWN_WRITER}. Semantics version 8 has it only for deletes. */
+    public int writer() {
+        Author author = author();
+        return author == null
+                ? tag >>> WRITER_SHIFT
+                : writerOf(author.session().equals(SessionId.NONE) ? null : author.session());
+    }
+
+    public String path() {
         if (path == null) {
             path = new BinaryReader(bytes, pathAt, znodeAt - pathAt).readString();
         }
         return path;
     }
 
-    Znode znode() {
+    public Znode znode() {
         return Znode.decode(Arrays.copyOfRange(bytes, znodeAt, in.position()));
     }
 
@@ -120,7 +154,7 @@ final class UndoRecords {
         return from;
     }
 
-    int length() {
+    public int length() {
         return in.position() - from;
     }
 

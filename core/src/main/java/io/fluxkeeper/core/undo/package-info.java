@@ -1,4 +1,4 @@
-/** The undo log, which keeps the znodes that changes have replaced, and the reads of the past that it serves. */
+/** The undo log. It is replicated state, so the rules of a released semantics version can never change. */
 @NullMarked
 package io.fluxkeeper.core.undo;
 

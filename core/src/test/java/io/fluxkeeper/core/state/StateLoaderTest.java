@@ -193,13 +193,13 @@ class StateLoaderTest {
     void stateOfANewerSemanticsVersionIsUnsupportedNotCorrupt() {
         harness.write(create("/a"));
         harness.table(StateTable.SETTINGS).put("later", new byte[8]);
-        harness.table(StateTable.SETTINGS).put("semanticsVersion", new byte[] {0, 0, 0, 0, 0, 0, 0, 9});
+        harness.table(StateTable.SETTINGS).put("semanticsVersion", new byte[] {0, 0, 0, 0, 0, 0, 0, 99});
         Objects.requireNonNull(harness.table(StateTable.ZNODES).get("\u0001a"))[0] = 7;
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, digestOfRows())))
                 .isInstanceOf(UnsupportedStateVersionException.class)
                 .hasMessage(
-                        "has semantics version 9, but this release supports only up to " + SemanticsVersion.known());
+                        "has semantics version 99, but this release supports only up to " + SemanticsVersion.known());
     }
 
     @Test

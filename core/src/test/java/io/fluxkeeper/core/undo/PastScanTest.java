@@ -2,6 +2,7 @@ package io.fluxkeeper.core.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.past.PastScan;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PointInTime;

@@ -187,7 +187,7 @@ class RetentionTest {
         peer.checkpoint();
 
         assertThat(versions("/app", before)).hasSize(901);
-        assertThat(peer.log().retention.room.limit).isZero();
+        assertThat(peer.log().room.limit).isZero();
     }
 
     @Test

@@ -3,6 +3,9 @@ package io.fluxkeeper.core.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.past.PastReader;
+import io.fluxkeeper.core.past.PastScan;
+import io.fluxkeeper.core.past.UndoScan;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastReach;

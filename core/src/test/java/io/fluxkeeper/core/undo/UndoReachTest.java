@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.past.UndoReach;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.Transaction;

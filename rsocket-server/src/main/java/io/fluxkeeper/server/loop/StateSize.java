@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.loop;
 
+import io.fluxkeeper.core.past.UndoReach;
 import io.fluxkeeper.core.replica.Replica;
-import io.fluxkeeper.core.undo.UndoReach;
 import org.jspecify.annotations.Nullable;
 
 /** The size of the state, for metrics. Written by the replica thread after each batch, and read by any thread. */

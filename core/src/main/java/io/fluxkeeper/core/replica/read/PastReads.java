@@ -2,6 +2,9 @@ package io.fluxkeeper.core.replica.read;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.past.PastReader;
+import io.fluxkeeper.core.past.PastScan;
+import io.fluxkeeper.core.past.UndoScan;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
@@ -10,13 +13,10 @@ import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.timeline.TimelineScan;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
-import io.fluxkeeper.core.undo.PastReader;
-import io.fluxkeeper.core.undo.PastScan;
-import io.fluxkeeper.core.undo.TimelineScan;
 import io.fluxkeeper.core.undo.UndoBlock;
 import io.fluxkeeper.core.undo.UndoLog;
-import io.fluxkeeper.core.undo.UndoScan;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules reads of the past. One {@link PastScan} runs at a time, and reads one undo block per batch. */

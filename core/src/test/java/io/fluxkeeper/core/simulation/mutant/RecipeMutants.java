@@ -41,7 +41,7 @@ final class RecipeMutants {
                     Mutant.of(
                             "recipes: a read of the past skips sealed blocks",
                             "the past",
-                            "undo/PastScan",
+                            "past/PastScan",
                             "unread.add(block);",
                             ""),
                     Mutant.of(

@@ -17,7 +17,7 @@ final class NextVersion {
     /** Compiles the patched classes into the directory. */
     NextVersion(Path directory, int semanticsVersion) throws IOException {
         program = new PatchedServer(directory);
-        program.edit("SemanticsVersion", "return BLOCK_PLACEHOLDERS;", "return " + semanticsVersion + ";");
+        program.edit("SemanticsVersion", "return UNDO_AUTHORS;", "return " + semanticsVersion + ";");
         program.edit(
                 "session/SettingDefinition",
                 "fixed(\"endedSessionsMax\", FIRST, 64),",

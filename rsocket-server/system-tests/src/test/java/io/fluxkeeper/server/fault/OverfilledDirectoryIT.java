@@ -73,7 +73,7 @@ class OverfilledDirectoryIT {
             return;
         }
         PatchedServer program = new PatchedServer(compiled);
-        program.edit("SemanticsVersion", "return BLOCK_PLACEHOLDERS;", "return VALUES_IN_JOURNAL;");
+        program.edit("SemanticsVersion", "return UNDO_AUTHORS;", "return VALUES_IN_JOURNAL;");
         program.edit("admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
         program.edit("admission/UnevictedReplies", "used + bytes <= bytesMax", "true");
         // A larger heap enlarges the store's queue, which would leave a longer journal tail than the release can.

@@ -1,13 +1,14 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.Labels;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The paths that one page of a subtree's past may have: those within the depth that follow the previous page. */
-final class PastRange {
+public final class PastRange {
     private final ZnodePath top;
     private final int topDepth;
     private final int depth;
@@ -53,7 +54,7 @@ final class PastRange {
         return Labels.depthOf(path) - topDepth;
     }
 
-    static boolean isAtOrBelow(String path, String ancestor) {
+    public static boolean isAtOrBelow(String path, String ancestor) {
         int length = ancestor.length();
         return length == 1 || path.startsWith(ancestor) && (path.length() == length || path.charAt(length) == '/');
     }

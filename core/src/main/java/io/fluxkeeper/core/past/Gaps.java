@@ -1,5 +1,12 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
+import io.fluxkeeper.core.undo.Horizons;
+import io.fluxkeeper.core.undo.Labels;
+import io.fluxkeeper.core.undo.Lifetime;
+import io.fluxkeeper.core.undo.Moment;
+import io.fluxkeeper.core.undo.Tier;
+import io.fluxkeeper.core.undo.TierPaths;
+import io.fluxkeeper.core.undo.UndoLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -8,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Labels whose paths may have lost records, each up to some transaction. */
-final class Gaps {
+public final class Gaps {
     private final Map<String, Long> byLabel = new HashMap<>();
     private final TreeSet<Integer> lengths = new TreeSet<>();
 
@@ -28,12 +35,13 @@ final class Gaps {
     }
 
     /** Visits the newest delete or ACL change that each label may have lost, of znodes with at least this lifetime. */
-    static void forEach(UndoLog log, Lifetime needed, BiConsumer<String, Moment> visitor) {
-        if (log.horizons != null) {
-            log.horizons.forEach(visitor);
+    public static void forEach(UndoLog log, Lifetime needed, BiConsumer<String, Moment> visitor) {
+        Horizons horizons = log.horizons();
+        if (horizons != null) {
+            horizons.forEach(visitor);
         }
         for (Tier tier : Tier.ALL) {
-            TierPaths paths = log.retention.pathsOf(tier);
+            TierPaths paths = log.tiers().pathsOf(tier);
             if (paths != null && !tier.holdsValues() && tier.lifetime.compareTo(needed) >= 0) {
                 paths.forEachDropped(visitor);
             }
@@ -41,8 +49,9 @@ final class Gaps {
     }
 
     /** The purged labels, whose records may still be in blocks. */
-    static Gaps purged(UndoLog log) {
-        return new Gaps(log.horizons == null ? Map.of() : log.horizons.purges());
+    public static Gaps purged(UndoLog log) {
+        Horizons horizons = log.horizons();
+        return new Gaps(horizons == null ? Map.of() : horizons.purges());
     }
 
     private void add(String label, long zxid) {
@@ -54,7 +63,7 @@ final class Gaps {
         return byLabel.isEmpty();
     }
 
-    boolean isSameAs(Gaps other) {
+    public boolean isSameAs(Gaps other) {
         return byLabel.equals(other.byLabel);
     }
 
@@ -63,7 +72,7 @@ final class Gaps {
     }
 
     /** The newest transaction whose record of this path may be missing; 0 if none is. */
-    long lostUpTo(String path) {
+    public long lostUpTo(String path) {
         if (isEmpty()) {
             return 0;
         }

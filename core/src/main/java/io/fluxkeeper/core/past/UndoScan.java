@@ -1,7 +1,8 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.undo.UndoBlock;
 import org.jspecify.annotations.Nullable;
 
 /** A read of the undo log. The caller feeds it blocks, one at a time, while transactions go on. */

@@ -1,8 +1,9 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.undo.Moment;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.Objects;
 

@@ -1,7 +1,8 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.undo.UndoRecords;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.PackedAcl;
 import org.jspecify.annotations.Nullable;

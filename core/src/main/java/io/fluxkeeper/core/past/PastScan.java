@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -12,6 +12,15 @@ import io.fluxkeeper.core.tree.AncestorGuard;
 import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.Horizons;
+import io.fluxkeeper.core.undo.Labels;
+import io.fluxkeeper.core.undo.Lifetime;
+import io.fluxkeeper.core.undo.Moment;
+import io.fluxkeeper.core.undo.Tier;
+import io.fluxkeeper.core.undo.TierPaths;
+import io.fluxkeeper.core.undo.UndoBlock;
+import io.fluxkeeper.core.undo.UndoLog;
+import io.fluxkeeper.core.undo.UndoRecords;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -89,7 +98,7 @@ public final class PastScan implements UndoScan {
         Long millis = at == null ? null : at.timeMillis();
         // Later transactions may still get that timestamp, and all pages must show the same state.
         PointInTime point = at == null || millis != null && millis >= nowMillis ? PointInTime.of(now) : at;
-        Horizons horizons = log.horizons;
+        Horizons horizons = log.horizons();
         this.cut = new Cut(point, horizons == null ? new Moment(now.value() + 1, nowMillis) : horizons.steadyFrom());
         Zxid deletedUpTo = request.deletedUpTo();
         this.created = deletedUpTo == null ? cut : new Cut(PointInTime.of(deletedUpTo), cut.steadyFrom());
@@ -110,7 +119,7 @@ public final class PastScan implements UndoScan {
 
     /** Whether the cut lies before a horizon that the request cannot pass. */
     private boolean isOutOfReach() {
-        Horizons horizons = log.horizons;
+        Horizons horizons = log.horizons();
         return !cut.isWithin(request.partial() && horizons != null ? horizons.all() : limit().moment());
     }
 
@@ -126,7 +135,7 @@ public final class PastScan implements UndoScan {
             return null;
         }
         Map<Tier, Boolean> relevant = new EnumMap<>(Tier.class);
-        for (UndoBlock block : log.blocks.after(lastQueued)) {
+        for (UndoBlock block : log.blocksAfter(lastQueued)) {
             noteTime(block.last);
             if (cut.isBefore(block.last)
                     && relevant.computeIfAbsent(block.tier, this::hasRecordsIn)
@@ -135,7 +144,7 @@ public final class PastScan implements UndoScan {
                 unread.add(block);
             }
         }
-        lastQueued = log.blocks.lastKey();
+        lastQueued = log.lastKey();
         for (UndoBlock block; (block = unread.poll()) != null; ) {
             if (!isBeyondPage(Labels.prefixOf(block.label)) && log.has(block.key())) {
                 return block;
@@ -145,8 +154,8 @@ public final class PastScan implements UndoScan {
     }
 
     private boolean hasRecordsIn(Tier tier) {
-        TierPaths paths = log.retention.pathsOf(tier);
-        return paths == null || paths.hasAfter(cut, scanned);
+        TierPaths paths = log.tiers().pathsOf(tier);
+        return paths == null || paths.hasAny(cut::isBefore, scanned);
     }
 
     private boolean isBeyondPage(String key) {
@@ -207,7 +216,7 @@ public final class PastScan implements UndoScan {
     }
 
     private Horizons.Limit limit() {
-        Horizons horizons = log.horizons;
+        Horizons horizons = log.horizons();
         Moment start = cut.steadyFrom();
         return horizons == null
                 ? new Horizons.Limit(new Moment(start.zxid() - 1, start.timeMillis()), null)
@@ -216,7 +225,7 @@ public final class PastScan implements UndoScan {
 
     @Override
     public boolean isOutdated() {
-        Horizons horizons = log.horizons;
+        Horizons horizons = log.horizons();
         return horizons != null && !horizons.steadyFrom().equals(cut.steadyFrom())
                 || checksAncestors != needsAncestors()
                 || !purged.isSameAs(Gaps.purged(log));
@@ -232,11 +241,11 @@ public final class PastScan implements UndoScan {
                     top.value(),
                     "the past of /zookeeper and its descendants is not kept");
         }
-        PastReach reach = reachOf(log.retention.raise(limit(), tier -> tier != Tier.FLEETING_VALUES, labels));
+        PastReach reach = reachOf(log.tiers().raise(limit(), tier -> tier != Tier.FLEETING_VALUES, labels));
         if (request.at() == null) {
             return new ServerReply.Past(applied, cut.point(), List.of(), null, withRestorePoints(reach), null);
         }
-        read(log.open.records());
+        read(log.openRecords());
         Gaps gaps =
                 cut.isWithin(limit().moment()) && isProvenWhole() ? new Gaps(Map.of()) : Gaps.after(cut, log, labels);
         if (isOutOfReach() || !gaps.isEmpty() && !request.partial()) {
@@ -333,7 +342,7 @@ public final class PastScan implements UndoScan {
 
     /** The earliest restore point of this period at which the subtree is whole. */
     private long firstPointOf(Lifetime period) {
-        Moment horizon = log.retention
+        Moment horizon = log.tiers()
                 .raise(limit(), tier -> tier.lifetime.compareTo(period) >= 0, labels)
                 .moment();
         return period.pointFrom(cut.earliestMillis(horizon));

@@ -1,12 +1,25 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.timeline;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.past.Gaps;
+import io.fluxkeeper.core.past.PastRange;
+import io.fluxkeeper.core.past.PastReader;
+import io.fluxkeeper.core.past.PastScan;
+import io.fluxkeeper.core.past.UndoScan;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.tree.AncestorGuard;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.Horizons;
+import io.fluxkeeper.core.undo.Labels;
+import io.fluxkeeper.core.undo.Lifetime;
+import io.fluxkeeper.core.undo.Moment;
+import io.fluxkeeper.core.undo.Tier;
+import io.fluxkeeper.core.undo.UndoBlock;
+import io.fluxkeeper.core.undo.UndoLog;
+import io.fluxkeeper.core.undo.UndoRecords;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -93,18 +106,18 @@ public final class TimelineScan implements UndoScan {
 
     @Override
     public @Nullable UndoBlock nextBlock() {
-        for (UndoBlock block : log.blocks.after(lastQueued)) {
+        for (UndoBlock block : log.blocksAfter(lastQueued)) {
             if (block.tier != Tier.FLEETING_VALUES && scanned.test(block.label)) {
                 unread.add(block);
             }
         }
-        lastQueued = log.blocks.lastKey();
+        lastQueued = log.lastKey();
         for (UndoBlock block; (block = unread.poll()) != null; ) {
             if (log.has(block.key())) {
                 return block;
             }
         }
-        read(log.open.records());
+        read(log.openRecords());
         if (!foundClosed || repeated) {
             return null;
         }
@@ -123,7 +136,8 @@ public final class TimelineScan implements UndoScan {
     }
 
     private void read(UndoRecords records) {
-        long horizon = log.horizons == null ? 0 : log.horizons.all().zxid();
+        Horizons horizons = log.horizons();
+        long horizon = horizons == null ? 0 : horizons.all().zxid();
         while (records.next()) {
             String path = records.path();
             long zxid = records.replaced().zxid();
@@ -353,7 +367,7 @@ public final class TimelineScan implements UndoScan {
     private TreeMap<Long, Long> losses(Bursts bursts) {
         TreeMap<Long, Long> losses = new TreeMap<>();
         Consumer<Moment> add = lost -> losses.put(lost.zxid(), lost.timeMillis());
-        Horizons horizons = log.horizons;
+        Horizons horizons = log.horizons();
         if (horizons != null) {
             horizons.forEach((label, lost) -> {
                 if (labels.test(label)) {

@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param identities its identities that are still valid
  */
 public record PastReader(List<Identity> identities, boolean aclsEnforced) {
-    boolean isUnrestricted() {
+    public boolean isUnrestricted() {
         return !aclsEnforced || AccessRules.isSuper(identities);
     }
 
-    boolean may(int permission, Znode znode) {
+    public boolean may(int permission, Znode znode) {
         return allows(permission, znode.acl());
     }
 
@@ -29,7 +29,7 @@ public record PastReader(List<Identity> identities, boolean aclsEnforced) {
     }
 
     /** Whether the client may read every current znode from {@code top} down to the path. */
-    boolean mayReadAlong(ZnodeTree tree, String top, String path) {
+    public boolean mayReadAlong(ZnodeTree tree, String top, String path) {
         List<List<Acl>> acls = new ArrayList<>();
         Ancestry.forEachAcl(tree, path, (acl, length) -> {
             if (length >= top.length()) {

@@ -1,6 +1,6 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.timeline;
 
-import io.fluxkeeper.core.undo.Bursts.Span;
+import io.fluxkeeper.core.timeline.Bursts.Span;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

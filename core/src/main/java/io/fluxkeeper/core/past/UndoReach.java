@@ -1,6 +1,10 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.Horizons;
+import io.fluxkeeper.core.undo.Lifetime;
+import io.fluxkeeper.core.undo.Moment;
+import io.fluxkeeper.core.undo.UndoLog;
 import java.util.Set;
 
 /**
@@ -16,7 +20,7 @@ public record UndoReach(long millis, boolean shortened, long bytes) {
 
     /** @param diskFull whether a delete would make the leader shrink the log */
     public static UndoReach of(UndoLog log, ZnodeTree tree, boolean diskFull, long nowMillis) {
-        Horizons horizons = log.horizons;
+        Horizons horizons = log.horizons();
         if (horizons == null || !log.isEnabled()) {
             return NONE;
         }
@@ -24,7 +28,7 @@ public record UndoReach(long millis, boolean shortened, long bytes) {
         Horizons.Limit unpurged = horizons.of(label -> !purged.contains(label));
         Horizons.Limit horizon = horizons.of(label -> true);
         Long undoable = log.undoableBytes();
-        boolean shortened = diskFull || undoable != null && Room.weightOf(tree) > undoable;
+        boolean shortened = diskFull || undoable != null && UndoLog.weightOf(tree) > undoable;
         long oldest = lastMissing(log, horizon, Lifetime.FLEETING).timeMillis();
         for (Lifetime period : Lifetime.periodic()) {
             Moment dropped = lastMissing(log, unpurged, period);
@@ -38,7 +42,7 @@ public record UndoReach(long millis, boolean shortened, long bytes) {
     }
 
     private static Moment lastMissing(UndoLog log, Horizons.Limit horizon, Lifetime shortest) {
-        return log.retention
+        return log.tiers()
                 .raise(horizon, tier -> tier.lifetime.compareTo(shortest) >= 0, label -> true)
                 .moment();
     }

@@ -1,6 +1,8 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.timeline;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.undo.Moment;
+import io.fluxkeeper.core.undo.UndoRecords;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,10 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.timeline;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEvent;
-import io.fluxkeeper.core.undo.Bursts.Event;
+import io.fluxkeeper.core.timeline.Bursts.Event;
+import io.fluxkeeper.core.undo.Moment;
+import io.fluxkeeper.core.undo.UndoRecords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

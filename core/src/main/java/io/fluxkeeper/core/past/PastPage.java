@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.undo;
+package io.fluxkeeper.core.past;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.NullableBytes;
@@ -10,6 +10,8 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.undo.Labels;
+import io.fluxkeeper.core.undo.UndoLog;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
