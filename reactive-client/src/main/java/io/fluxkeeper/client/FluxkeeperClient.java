@@ -137,7 +137,8 @@ public final class FluxkeeperClient extends DeprecatedOperations {
 
     /**
      * Plans to bring back the znodes that the transactions from {@code first} to {@code last} have deleted in a subtree, each as it last
-     * was. Existing znodes stay as they are. The {@link #timeline} has the zxids.
+     * was. Of several znodes at one path, it takes the one that existed when the deletion began. A znode that was created again and
+     * differs is {@linkplain Revert#leftOut left out}, unless {@link RevertOptions#overwrite} is set. The {@link #timeline} has the zxids.
      */
     public Mono<Revert> previewUndelete(String path, Zxid first, Zxid last, RevertOptions options) {
         return Revert.preview(

@@ -100,7 +100,7 @@ public final class PastTree {
         return previewRevert(path, new RevertOptions(reopen, false, List.of()));
     }
 
-    /** Like {@link #previewRevert(String)}. Check {@link Revert#leftOut} if the options leave anything out. */
+    /** Like {@link #previewRevert(String)}. {@link Revert#leftOut} lists what the plan does not restore. */
     public Mono<Revert> previewRevert(String path, RevertOptions options) {
         return Revert.preview(
                 client, root, path, options, (absolute, memory) -> PlannedRevert.to(pages(path), at, absolute, memory));

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.LeftOut;
 import io.fluxkeeper.core.revert.RevertException;
 import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
@@ -58,7 +59,12 @@ public final class Revert {
                     .toList();
             long heap = Runtime.getRuntime().maxMemory();
             return planner.apply(
-                            new RevertOptions(options.reopen(), options.partial(), except, options.progress()),
+                            new RevertOptions(
+                                    options.reopen(),
+                                    options.partial(),
+                                    except,
+                                    options.progress(),
+                                    options.overwrite()),
                             new PlannedRevert.Memory(heap / 2, Math.min(PastTree.REVERT_BYTES_MAX, heap / 6)))
                     .map(planned -> new Revert(client.withoutRoot(), root, planned))
                     .onErrorMap(
@@ -81,9 +87,17 @@ public final class Revert {
                         .toList();
     }
 
-    /** The paths at or below which something is not restored. Each has a step that says why. */
+    /** The paths at or below which something is not restored. If there are none, all data, ACLs and counters come back. */
     public List<ZnodePath> leftOut() {
         return plan.leftOut().stream().map(path -> root.relative(path)).toList();
+    }
+
+    /** Why each path of {@link #leftOut} is left out, and which options would restore it. */
+    public List<LeftOut> leftOutReasons() {
+        return plan.reasons().stream()
+                .map(left -> new LeftOut(
+                        root.relative(left.path()), left.reason(), left.needsOverwrite(), left.needsReopen()))
+                .toList();
     }
 
     /** What the revert does that can harm running programs, such as dropping queued elements or lowering a counter. */

@@ -141,6 +141,9 @@ record PastPage(
         if (latest == null || deleted && !versions.lastIsDelete && versions.lastZxid <= lost) {
             return false;
         }
+        if (cut.isBeforeCreationOf(latest)) {
+            return false; // it may have replaced the znode that existed when the deletion began
+        }
         // Undeleting needs only the last ACL, unless an earlier one has hidden children.
         return latest.aversion() == 0
                 || request.deletedUpTo() != null && (reader.isUnrestricted() || latest.creates() == 0);
@@ -216,10 +219,13 @@ record PastPage(
                 && (now == null || reader.may(Acl.ADMIN, now))
                 && (guard == null || reader.may(Acl.ADMIN, guard));
         Znode latest = survivor == null ? versions.last : survivor;
+        // Undeleting also restores the children that a successor of the directory has named.
+        int sequence =
+                latest == null ? 0 : Math.max(latest.creates(), deletedUpTo == null ? 0 : versions.highestCreates);
         return new PastEntry(
                 path,
                 PastEntry.Status.KNOWN,
-                then == null || latest == null ? null : describe(then, dataOf(then, bytesMax), latest.creates(), admin),
+                then == null || latest == null ? null : describe(then, dataOf(then, bytesMax), sequence, admin),
                 now == null || !request.changed() ? null : describe(now, null, now.creates(), admin),
                 sameData && request.changed(),
                 admin,
@@ -230,7 +236,8 @@ record PastPage(
                                 versions.versionFor(then, now),
                                 Math.max(then.aversion(), versions.highestAversion),
                                 survivor == null ? new Zxid(versions.lastZxid) : null,
-                                now != null && hasIncreased(then, now)));
+                                now != null && hasIncreased(then, now),
+                                survivor == null && versions.lastIsExpiry));
     }
 
     /** The planner sees only the old ACL and this one, so an ancestor's must not hide what the znode revoked before its delete. */

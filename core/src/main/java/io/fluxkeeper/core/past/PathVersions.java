@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PathVersions {
     private static final int BYTES = 400;
 
-    /** The first record of the znode that existed at the cut; null if it has none. */
+    /** The first record of the oldest wanted znode, which is the one that existed at the cut if any did; null if there is none. */
     @Nullable Znode first;
 
     /** The last record of that znode. */
@@ -28,7 +28,13 @@ final class PathVersions {
     /** Whether the last record says that it is a delete. Those of semantics version 7 never do. */
     boolean lastIsDelete;
 
+    /** Whether the znode's TTL had run out by the time of its last record, and no session caused that record. */
+    boolean lastIsExpiry;
+
     int highestAversion = -1;
+
+    /** The highest counter of sequential children that any znode at this path has reached. */
+    int highestCreates;
 
     /** Whether the ACL of any record lets the client read. */
     boolean everReadable;
@@ -50,13 +56,17 @@ final class PathVersions {
             acls.add(znode.acl(), record.replaced().zxid());
         }
         highestAversion = Math.max(highestAversion, znode.aversion());
+        highestCreates = Math.max(highestCreates, znode.creates());
         if (znode.version() > highestVersion
                 || znode.version() == highestVersion && znode.mzxid().isAfter(highestMzxid)) {
             highestVersion = znode.version();
             highestMzxid = znode.mzxid();
         }
-        if (!wanted) {
+        if (!wanted || last != null && znode.czxid().isAfter(last.czxid())) {
             return;
+        }
+        if (!znode.isSameZnodeAs(last)) {
+            lastZxid = 0; // the records so far were of a successor
         }
         long replacedBy = record.replaced().zxid();
         if (replacedBy < firstZxid) {
@@ -67,6 +77,10 @@ final class PathVersions {
             last = znode;
             lastZxid = replacedBy;
             lastIsDelete = record.isDelete();
+            Long ttl = znode.ttlMillis();
+            lastIsExpiry = ttl != null
+                    && znode.mtime() + ttl <= record.replaced().timeMillis()
+                    && record.writer() == UndoRecords.UNKNOWN_WRITER;
         }
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.past;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.LeftOut;
 import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertPlanner;
@@ -17,26 +18,47 @@ import reactor.core.scheduler.Schedulers;
  * A plan, and where its values come from.
  *
  * @param read the last transaction that the plan has seen
+ * @param begun a transaction that all of the plan has seen
  */
-public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zxid read, boolean partial) {
+public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zxid read, boolean partial, Zxid begun) {
     /** The limits on the heap for the list of changed znodes, and for their values. Further values are read as they are written. */
     public record Memory(long znodeBytesMax, long valueBytesMax) {}
 
-    /** Plans to put a subtree back as it was. Fails with a {@link RevertException} if that is impossible. */
-    public static Mono<PlannedRevert> to(PastPages pages, PointInTime at, RevertOptions options, Memory memory) {
-        return plan(pages, at, null, options, memory);
+    /**
+     * The single znodes that a plan leaves as they are.
+     *
+     * @param changedAfter if present, those that have changed since this transaction are skipped too
+     */
+    public record Skipped(List<ZnodePath> paths, @Nullable Zxid changedAfter) {
+        static final Skipped NONE = new Skipped(List.of(), null);
     }
 
-    /** Plans to bring back the znodes of a deletion that are still missing. */
+    /** Plans to put a subtree back as it was. Fails with a {@link RevertException} if that is impossible. */
+    public static Mono<PlannedRevert> to(PastPages pages, PointInTime at, RevertOptions options, Memory memory) {
+        return to(pages, at, options, memory, Skipped.NONE);
+    }
+
+    public static Mono<PlannedRevert> to(
+            PastPages pages, PointInTime at, RevertOptions options, Memory memory, Skipped skipped) {
+        return plan(pages, at, null, options, memory, skipped);
+    }
+
+    /** Plans to bring back the znodes of a deletion. */
     public static Mono<PlannedRevert> undelete(
             PastPages pages, Deletion deletion, RevertOptions options, Memory memory) {
+        return undelete(pages, deletion, options, memory, Skipped.NONE);
+    }
+
+    public static Mono<PlannedRevert> undelete(
+            PastPages pages, Deletion deletion, RevertOptions options, Memory memory, Skipped skipped) {
         return pages.timeline()
                 .flatMap(timeline -> plan(
                         pages,
                         PointInTime.of(RevertWriter.before(deletion.first())),
                         deletion.in(timeline),
                         options,
-                        memory));
+                        memory,
+                        skipped));
     }
 
     /** @throws IllegalArgumentException if a path to leave out is not below the subtree's root, and so is probably mistyped */
@@ -50,7 +72,12 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
     }
 
     private static Mono<PlannedRevert> plan(
-            PastPages subtree, PointInTime at, @Nullable Deletion deletion, RevertOptions options, Memory memory) {
+            PastPages subtree,
+            PointInTime at,
+            @Nullable Deletion deletion,
+            RevertOptions options,
+            Memory memory,
+            Skipped skipped) {
         Zxid deletedUpTo = deletion == null ? null : deletion.last();
         return subtree.overview().flatMap(overview -> {
             PastPages pages = new PastPages(subtree.source(), subtree.path(), overview.limits() != null, deletedUpTo);
@@ -67,14 +94,31 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
                     .expand(page ->
                             page.next() == null ? Mono.empty() : addPage(pages, planner, page.at(), page.next()))
                     .last()
+                    .delayUntil(last -> skip(subtree, planner, skipped))
                     .publishOn(Schedulers.boundedElastic())
                     .map(last -> new PlannedRevert(
                             planner.plan(millis -> Instant.ofEpochMilli(millis).toString()),
                             pages,
                             last.at(),
                             last.zxid(),
-                            options.partial()));
+                            options.partial(),
+                            overview.zxid()));
         });
+    }
+
+    /** The changes are read after the plan's pages, so that they include all that the plan has seen. */
+    private static Mono<Void> skip(PastPages subtree, RevertPlanner planner, Skipped skipped) {
+        skipped.paths().forEach(path -> planner.skip(path, "it is left out on request"));
+        Zxid changedAfter = skipped.changedAfter();
+        if (changedAfter == null) {
+            return Mono.empty();
+        }
+        PastPages pages = new PastPages(subtree.source(), subtree.path(), true, null);
+        PointInTime at = PointInTime.of(changedAfter);
+        return pages.changes(at, null, false)
+                .expand(page -> page.next() == null ? Mono.empty() : pages.changes(at, page.next(), false))
+                .doOnNext(page -> page.entries().forEach(entry -> planner.skip(entry.path(), LeftOut.CHANGED)))
+                .then();
     }
 
     /** Planning a large subtree on an event loop would delay its heartbeats and probes. */

@@ -34,6 +34,9 @@ public final class RevertWriter {
 
         /** Empty if the znode does not exist. */
         Mono<Stat> stat(ZnodePath path);
+
+        /** Reports a znode that is not written, because it has changed since the plan. */
+        default void onConflict(ZnodePath path) {}
     }
 
     private final PlannedRevert planned;
@@ -148,7 +151,10 @@ public final class RevertWriter {
 
     private Mono<Zxid> leaveOut(List<RevertWrite> left, Zxid zxid, Predicate<ZnodePath> changed) {
         Predicate<ZnodePath> blamed = left.stream().map(RevertWrite::path).anyMatch(changed) ? changed : path -> true;
-        left.stream().map(RevertWrite::path).filter(blamed).forEach(conflicts::add);
+        left.stream().map(RevertWrite::path).filter(blamed).forEach(path -> {
+            conflicts.add(path);
+            target.onConflict(path);
+        });
         left.removeIf(write -> blamed.test(write.path()));
         conflictZxid = zxid;
         return planned.partial()

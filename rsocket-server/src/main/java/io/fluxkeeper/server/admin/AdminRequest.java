@@ -40,7 +40,18 @@ public final class AdminRequest {
      */
     String forAudit() {
         StringJoiner kept = new StringJoiner("&", "?", "").setEmptyValue("");
-        for (String name : List.of("path", "recursive", "program", "at", "reopen", "deletion", "partial", "except")) {
+        for (String name : List.of(
+                "path",
+                "recursive",
+                "program",
+                "at",
+                "reopen",
+                "deletion",
+                "partial",
+                "except",
+                "overwrite",
+                "skip",
+                "preview")) {
             parameters.getOrDefault(name, List.of()).stream()
                     .findFirst()
                     .ifPresent(value -> kept.add(name + "=" + value));

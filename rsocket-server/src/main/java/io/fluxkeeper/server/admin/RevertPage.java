@@ -1,10 +1,9 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PlannedRevert;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.revert.RevertException;
-import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -20,7 +19,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * {@code /revert?path=/a&at=4:17}: previews a revert. POST applies it. The peer keeps nothing between the two: POST plans again, and
- * writes only if the new plan has the {@code code} of the preview.
+ * writes only if the new plan has the {@code code} of the preview. A partial revert instead leaves out what has changed since.
  */
 public record RevertPage(LocalPast past) implements AdminEndpoint {
     /** The limit on a plan's list of znodes, in which about 20,000 fit per 16 MiB. */
@@ -49,7 +48,9 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
             int noteCount,
             List<Step> notes,
             int leftOutCount,
-            List<String> warnings) {}
+            List<String> warnings,
+            List<LeftOutJson> leftOut,
+            List<String> restoredBy) {}
 
     /** This exceeds the limits on planning and writing, whose errors say more than the port's. */
     @Override
@@ -59,10 +60,13 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
-        query.allowOnly(Set.of("path", "at", "deletion", "reopen", "partial", "except"));
-        ZnodePath path = query.requiredZnode("path");
-        Mono<PlannedRevert> planning = plan(path, query);
-        return past.exclusively(() -> planning.map(planned -> AdminResponse.json(preview(path, planned))));
+        query.allowOnly(Set.of("path", "at", "deletion", "reopen", "partial", "except", "overwrite", "skip"));
+        return preview(RevertRequest.parse(query, ""));
+    }
+
+    private Mono<AdminResponse> preview(RevertRequest request) {
+        return past.exclusively(
+                () -> plan(request, null).map(planned -> AdminResponse.json(previewOf(request, planned))));
     }
 
     @Override
@@ -76,47 +80,47 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
             throw change.wrongMethod("GET and POST");
         }
         AdminRequest query = change.query();
-        query.allowOnly(Set.of("path", "at", "deletion", "reopen", "partial", "except", "code"));
-        Mono<PlannedRevert> planning = plan(query.requiredZnode("path"), query);
+        query.allowOnly(Set.of(
+                "path", "at", "deletion", "reopen", "partial", "except", "overwrite", "skip", "code", "preview"));
+        RevertRequest request = RevertRequest.parse(query, skippedIn(change));
+        if (RevertRequest.isSet(query, "preview")) {
+            return preview(request);
+        }
         String code = query.text("code");
         if (code == null) {
             throw new AdminRequestException("the parameter code is required; GET /revert returns it with the preview");
         }
-        return past.exclusively(() -> planning.flatMap(planned -> {
-            if (!planned.plan().code().equals(code)) {
-                throw new AdminRequestException(
-                        HttpResponseStatus.CONFLICT,
-                        "the subtree has changed since the preview, so nothing was reverted; preview the revert again"
-                                + (planned.plan().lastWritten().isEmpty()
-                                        ? ""
-                                        : ", and leave out the znodes that keep changing. Written last: "
-                                                + RevertPlan.names(
-                                                        planned.plan().lastWritten())));
+        Zxid previewed = request.previewedAt(code);
+        return past.exclusively(() -> plan(request, previewed).flatMap(planned -> {
+            if (previewed == null && !RevertRequest.isCodeOf(planned, code)) {
+                throw outdated(planned);
             }
-            return new RevertRun(planned, request -> past.submit(request, change.who())).apply();
+            return new RevertRun(planned, write -> past.submit(write, change.who())).apply();
         }));
     }
 
-    private Mono<PlannedRevert> plan(ZnodePath path, AdminRequest query) {
-        RevertOptions options = AdminRequestException.validated(() -> {
-            PlannedRevert.requireInside(path, query.znodes("except"));
-            return new RevertOptions(
-                    query.number("reopen", 0, 1, 0) == 1,
-                    query.number("partial", 0, 1, 0) == 1,
-                    query.znodes("except"));
-        });
-        String deletion = query.text("deletion");
-        if (deletion != null && query.text("at") != null) {
-            throw new AdminRequestException("the parameters at and deletion cannot be combined");
-        }
-        return LocalPast.bounded(
-                        deletion == null
-                                ? PlannedRevert.to(past.pages(path), PastPage.pointInTime(query, "at"), options, MEMORY)
-                                : PlannedRevert.undelete(
-                                        past.pages(path),
-                                        AdminRequestException.validated(() -> Deletion.parse(deletion)),
-                                        options,
-                                        MEMORY))
+    /** Earlier releases ignored the body, so a script may send one such as an empty JSON object. */
+    private static String skippedIn(AdminWrite change) {
+        String body = change.text(AdminWrite.BODY_BYTES_MAX);
+        return body.strip().equals("{}") ? "" : body;
+    }
+
+    private static AdminRequestException outdated(PlannedRevert planned) {
+        List<ZnodePath> lastWritten = planned.plan().lastWritten();
+        String advice = planned.partial()
+                ? ", and pass its code and its at with the same parameters"
+                : lastWritten.isEmpty()
+                        ? ""
+                        : ", and leave out the znodes that keep changing. Written last: "
+                                + RevertPlan.names(lastWritten);
+        return new AdminRequestException(
+                HttpResponseStatus.CONFLICT,
+                "the subtree has changed since the preview, so nothing was reverted; preview the revert again"
+                        + advice);
+    }
+
+    private Mono<PlannedRevert> plan(RevertRequest request, @Nullable Zxid previewed) {
+        return LocalPast.bounded(request.plan(past.pages(request.path()), MEMORY, previewed))
                 .onErrorMap(RevertException.class, RevertPage::errorOf);
     }
 
@@ -128,7 +132,7 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
                 : AdminQuery.errorOf(impossible.refused());
     }
 
-    private static Preview preview(ZnodePath path, PlannedRevert planned) {
+    private static Preview previewOf(RevertRequest request, PlannedRevert planned) {
         RevertPlan plan = planned.plan();
         Map<RevertStep.Action, Integer> counts = new EnumMap<>(RevertStep.Action.class);
         for (RevertStep.Action action : RevertStep.Action.values()) {
@@ -138,16 +142,18 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
         List<RevertStep> noted =
                 plan.steps().stream().filter(step -> step.note() != null).toList();
         return new Preview(
-                path.value(),
+                request.path().value(),
                 PastJson.point(planned.at()),
-                plan.code(),
+                request.codeOf(planned),
                 plan.transactions().size(),
                 counts,
                 first(plan.steps()),
                 noted.size(),
                 first(noted),
                 plan.leftOut().size(),
-                plan.warnings());
+                plan.warnings(),
+                LeftOutJson.first(plan.reasons()),
+                LeftOutJson.parametersFor(plan.reasons()));
     }
 
     private static List<Step> first(List<RevertStep> steps) {

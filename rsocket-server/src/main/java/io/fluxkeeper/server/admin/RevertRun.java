@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.BadVersionException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.past.RevertWriter;
@@ -10,6 +11,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.LeftOut;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,7 @@ final class RevertRun implements RevertWriter.Target {
             .onRetryExhaustedThrow((retry, last) -> last.failure());
 
     private final List<Zxid> applied = new CopyOnWriteArrayList<>();
+    private final Map<ZnodePath, LeftOut> leftOut = new ConcurrentSkipListMap<>();
     private final RevertPlan plan;
     private final PlannedRevert planned;
     private final Function<ClientRequest, Mono<ServerReply>> submit;
@@ -46,11 +50,13 @@ final class RevertRun implements RevertWriter.Target {
         this.plan = planned.plan();
         this.planned = planned;
         this.submit = submit;
+        plan.reasons().forEach(left -> leftOut.put(left.path(), left));
     }
 
     Mono<AdminResponse> apply() {
         return RevertWriter.apply(planned, this)
                 .doOnNext(applied::add)
+                .onErrorComplete(failed -> planned.partial() && failed instanceof BadVersionException)
                 .then(Mono.fromSupplier(() -> AdminResponse.json(progress(undoPoint()))))
                 .transform(Timeouts.after(
                         TIMEOUT,
@@ -78,6 +84,11 @@ final class RevertRun implements RevertWriter.Target {
                 .mapNotNull(ServerReply.Existence::stat);
     }
 
+    @Override
+    public void onConflict(ZnodePath path) {
+        leftOut.put(path, new LeftOut(path, LeftOut.CHANGED));
+    }
+
     private @Nullable Zxid undoPoint() {
         return applied.isEmpty() ? null : RevertWriter.before(applied.get(0));
     }
@@ -99,7 +110,9 @@ final class RevertRun implements RevertWriter.Target {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("applied", applied.size());
         json.put("transactions", plan.transactions().size());
-        json.put("leftOutCount", plan.leftOut().size());
+        json.put("leftOutCount", leftOut.size());
+        json.put("leftOut", LeftOutJson.first(leftOut.values()));
+        json.put("restoredBy", LeftOutJson.parametersFor(leftOut.values()));
         json.put("before", before == null ? null : before.toString());
         json.put(
                 "zxid",

@@ -208,7 +208,7 @@ class UndoBesideProgramsTest {
         run(0, anna + "delete -r /revoked/deep");
         run(0, anna + "setacl -R /revoked auth::cdrwa");
 
-        run(0, anna + "revert /revoked --undelete --yes");
+        run(1, anna + "revert /revoked --undelete --yes");
 
         run(0, anna + "get /revoked/deep/child");
         run(1, "get /revoked/deep/child");
@@ -222,7 +222,7 @@ class UndoBesideProgramsTest {
         put("/running/9", "newer");
         put("/running/added", "newer");
 
-        assertThat(run(0, "revert /running --undelete --yes")).contains("/running/0: it was created again");
+        assertThat(run(1, "revert /running --undelete --yes")).contains("/running/0: it was created again");
 
         assertThat(Stream.of("0", "1", "9", "added").map(name -> get("/running/" + name)))
                 .containsExactly("again", "old", "newer", "newer");
@@ -371,7 +371,7 @@ class UndoBesideProgramsTest {
         run(0, anna + "delete /both/child");
         run(0, anna + "setacl /both auth::cdrwa,ip:127.0.0.1:r");
 
-        run(0, anna + "revert /both --yes --to " + open);
+        run(1, anna + "revert /both --yes --to " + open);
 
         run(1, "get /both/child");
         assertThat(run(0, anna + "getacl /both/child")).doesNotContain("10.0.0.1");
@@ -385,7 +385,7 @@ class UndoBesideProgramsTest {
         run(0, anna + "delete /network/child");
         run(0, anna + "setacl -R /network auth::cdrwa");
 
-        run(0, anna + "revert /network --undelete --yes");
+        run(1, anna + "revert /network --undelete --yes");
 
         run(1, "get /network/child");
     }
@@ -450,7 +450,7 @@ class UndoBesideProgramsTest {
             run(0, "delete -r " + top + "/deep");
             run(0, anna + "setacl -R " + top + " auth::cdrwa");
 
-            run(0, anna + "revert --yes " + top + form.replace("THEN", "" + then));
+            run(form.contains("reopen") ? 0 : 1, anna + "revert --yes " + top + form.replace("THEN", "" + then));
 
             run(0, anna + "get " + top + "/deep/child");
             run(form.contains("reopen") ? 0 : 1, "get " + top + "/deep/child");
@@ -463,7 +463,7 @@ class UndoBesideProgramsTest {
         run(0, "--auth=anna:secret setacl /ajar auth::cdrwa");
         run(0, "--auth=anna:secret delete /ajar/child");
 
-        run(0, "--auth=anna:secret revert /ajar --yes --to " + then);
+        run(1, "--auth=anna:secret revert /ajar --yes --to " + then);
 
         assertThat(get("/ajar/child")).isEqualTo("public");
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
@@ -31,7 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Reads the past, reverts and purges through the admin port of a real peer. */
 @Tag("slow")
@@ -61,9 +64,13 @@ class UndoRoutesTest {
     }
 
     private static CompletableFuture<HttpResponse<String>> send(String method, String page) {
+        return send(method, page, "");
+    }
+
+    private static CompletableFuture<HttpResponse<String>> send(String method, String page, String body) {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + peer.server().adminAddress().orElseThrow() + page))
-                .method(method, HttpRequest.BodyPublishers.noBody())
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .header("Authorization", "Bearer " + token)
                 .timeout(Duration.ofMinutes(1))
                 .build();
@@ -71,7 +78,11 @@ class UndoRoutesTest {
     }
 
     private static JsonNode expect(int status, String method, String page) throws IOException {
-        HttpResponse<String> response = send(method, page).join();
+        return expect(status, method, page, "");
+    }
+
+    private static JsonNode expect(int status, String method, String page, String body) throws IOException {
+        HttpResponse<String> response = send(method, page, body).join();
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         return new ObjectMapper().readTree(response.body());
     }
@@ -152,6 +163,97 @@ class UndoRoutesTest {
         assertThat(client.raw().get("/coded").block(SOON).text()).isEqualTo("good");
         revert(200, "/coded", done.get("before").asText());
         assertThat(client.raw().get("/coded").block(SOON).text()).isEqualTo("newer");
+    }
+
+    private static String text(String path) {
+        return client.raw().get(path).block(SOON).text();
+    }
+
+    private static String withCode(String page) throws IOException {
+        return page + "&code=" + get(page).get("code").asText();
+    }
+
+    @Test
+    void aPartialRevertLeavesOutWhatHasChangedSinceItsPreview() throws IOException {
+        Zxid good = fill("/partial", 5);
+        List.of("0", "1", "2").forEach(name -> put("/partial/" + name, "bad"));
+        String apply = withCode("/revert?path=/partial&partial=1&at=" + good);
+        put("/partial/1", "newer");
+        client.raw().setAcl("/partial/2", null).block(SOON);
+        put("/partial/3", "newer");
+        client.raw().delete("/partial/4").block(SOON);
+        put("/partial/added", "newer");
+
+        expect(409, "POST", apply + "&reopen=1");
+        expect(409, "POST", apply.replace("&partial=1", ""));
+        JsonNode done = expect(200, "POST", apply);
+
+        assertThat(done.get("leftOut").findValuesAsText("path"))
+                .containsExactly("/partial/1", "/partial/2", "/partial/3", "/partial/4", "/partial/added");
+        assertThat(done.get("leftOut").findValuesAsText("reason")).containsOnly("it has changed since the preview");
+        assertThat(Stream.of("0", "1", "2", "3", "added").map(name -> text("/partial/" + name)))
+                .containsExactly("v0", "newer", "bad", "newer", "newer");
+        assertThat(peer.children("/partial")).doesNotContain("4");
+    }
+
+    @Test
+    void aPartialRevertSucceedsBesideRunningWriters() throws IOException {
+        Zxid good = fill("/running", 20);
+        Disposable writers = Flux.range(10, 10)
+                .flatMap(i -> Mono.defer(() -> client.at("/running/" + i).put("at " + System.nanoTime()))
+                        .then(client.raw().create("/running/job-", null, CreateMode.PERSISTENT_SEQUENTIAL))
+                        .flatMap(job -> client.raw().delete(job.path().value()))
+                        .onErrorComplete(NoNodeException.class)
+                        .repeat())
+                .subscribe();
+        try {
+            for (int round = 0; round < 3; round++) {
+                put("/running/0", "bad");
+                expect(200, "POST", withCode("/revert?path=/running&partial=1&at=" + good));
+                assertThat(text("/running/0")).isEqualTo("v0");
+            }
+        } finally {
+            writers.dispose();
+        }
+    }
+
+    @Test
+    void aSkippedZnodeStaysAsItIsWhileItsDescendantsAreReverted() throws IOException {
+        put("/skip/gone/child", "good");
+        Zxid good = put("/skip/dir/child", "good");
+        deleteAll("/skip/gone");
+        List.of("/skip/dir", "/skip/dir/child", "/skip/new/a", "/skip/new/b").forEach(path -> put(path, "bad"));
+        String page = "/revert?path=/skip&skip=/skip/dir&at=" + good;
+        String more = "/skip/gone\n/skip/new/a\n";
+
+        expect(400, "POST", page + "&preview=1", "/elsewhere");
+        JsonNode preview = expect(200, "POST", page + "&preview=1", more);
+        assertThat(text("/skip/dir/child")).isEqualTo("bad");
+        JsonNode done =
+                expect(200, "POST", page + "&code=" + preview.get("code").asText(), more);
+
+        assertThat(done.get("leftOut")).isEqualTo(preview.get("leftOut"));
+        assertThat(done.get("leftOut").findValuesAsText("path"))
+                .containsExactly("/skip/dir", "/skip/gone", "/skip/gone/child", "/skip/new/a");
+        assertThat(List.of(text("/skip/dir"), text("/skip/dir/child"))).containsExactly("bad", "good");
+        assertThat(peer.children("/skip")).containsExactly("dir", "new");
+        assertThat(peer.children("/skip/new")).containsExactly("a");
+    }
+
+    @Test
+    void theResultNamesTheParameterThatRestoresAZnodeThatWasCreatedAgain() throws IOException {
+        put("/again/limit", "500");
+        String page = "/revert?path=/again&deletion=" + deleteAll("/again");
+        put("/again/limit", "10");
+
+        JsonNode done = expect(200, "POST", withCode(page));
+        assertThat(done.path("leftOut").toString())
+                .isEqualTo("[{\"path\":\"/again/limit\",\"reason\":\"it was created again, with other data\","
+                        + "\"restoredBy\":[\"overwrite\"]}]");
+
+        assertThat(expect(200, "POST", withCode(page + "&overwrite=1")).get("leftOut"))
+                .isEmpty();
+        assertThat(text("/again/limit")).isEqualTo("500");
     }
 
     @Test

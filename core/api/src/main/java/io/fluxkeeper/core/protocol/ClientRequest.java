@@ -626,8 +626,8 @@ public sealed interface ClientRequest {
      * @param offset the first byte to read of each value
      * @param length the maximum number of bytes to read of each value; if omitted, as many as fit one reply
      * @param partial whether to list what is known, and name the gaps, if a part of the subtree does not reach back to {@code at}
-     * @param deletedUpTo to list only the znodes that were deleted after {@code at} and up to this transaction, as they last were. The
-     *     directories that were deleted later are listed too
+     * @param deletedUpTo to list only the znodes that were deleted after {@code at} and up to this transaction, as they last were. Of
+     *     several at one path, it lists the first. The directories that were deleted later are listed too
      * @param timeline whether to list the subtree's deletions and changes; requires that {@code at} is null
      */
     record GetPast(

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -35,8 +36,18 @@ public record PastEntry(
      * @param aversion the highest ACL version that the path has had
      * @param deleted the transaction that deleted it; null if it still exists
      * @param increased whether its data is a number, and the current data is a higher one
+     * @param expired whether it was deleted because its TTL had run out; always false from a peer before release 0.7.0
      */
-    public record Since(int version, int aversion, @Nullable Zxid deleted, boolean increased) {}
+    public record Since(
+            int version,
+            int aversion,
+            @Nullable Zxid deleted,
+            boolean increased,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean expired) {
+        public Since(int version, int aversion, @Nullable Zxid deleted, boolean increased) {
+            this(version, aversion, deleted, increased, false);
+        }
+    }
 
     public PastEntry(
             ZnodePath path,

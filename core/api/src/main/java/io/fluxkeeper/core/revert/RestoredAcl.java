@@ -8,6 +8,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the ACL of a reverted znode, so that the revert gives nobody a permission that was taken away. */
@@ -35,6 +36,11 @@ final class RestoredAcl {
     /** Returns the ACL with an explicit entry for a znode that is open to all. */
     static List<Acl> explicit(@Nullable List<Acl> acl) {
         return acl == null || acl.isEmpty() ? OPEN : acl;
+    }
+
+    /** Whether both have the same entries, in any order. */
+    static boolean isSame(@Nullable List<Acl> acl, @Nullable List<Acl> other) {
+        return Set.copyOf(explicit(acl)).equals(Set.copyOf(explicit(other)));
     }
 
     /** The inverse of {@link #explicit}. */

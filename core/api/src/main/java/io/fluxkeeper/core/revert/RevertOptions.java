@@ -11,13 +11,24 @@ import java.util.function.LongConsumer;
  * @param partial whether to leave out the znodes whose past is missing or closed, or that change after the preview, instead of failing
  * @param except the subtrees to leave as they are
  * @param progress receives the number of znodes that the preview has read so far
+ * @param overwrite whether undeleting also replaces the znodes that were created again. A revert to a point always does
  */
-public record RevertOptions(boolean reopen, boolean partial, List<ZnodePath> except, LongConsumer progress) {
+public record RevertOptions(
+        boolean reopen, boolean partial, List<ZnodePath> except, LongConsumer progress, boolean overwrite) {
     public RevertOptions {
         except = List.copyOf(except);
     }
 
     public RevertOptions(boolean reopen, boolean partial, List<ZnodePath> except) {
         this(reopen, partial, except, znodes -> {});
+    }
+
+    public RevertOptions(boolean reopen, boolean partial, List<ZnodePath> except, LongConsumer progress) {
+        this(reopen, partial, except, progress, false);
+    }
+
+    /** Returns a copy with another value for {@link #overwrite}. */
+    public RevertOptions withOverwrite(boolean overwrites) {
+        return new RevertOptions(reopen, partial, except, progress, overwrites);
     }
 }

@@ -17,15 +17,26 @@ import java.util.stream.Stream;
  * @param code identifies the plan: a later plan has the same code only if it would make the same changes to the same versions
  * @param leftOut the paths at or below which something is not restored. Each has a step that says why
  * @param warnings what the revert does that can harm running programs
+ * @param reasons why each path of {@code leftOut} is left out
  */
 public record RevertPlan(
         List<RevertStep> steps,
         List<List<RevertWrite>> transactions,
         String code,
         List<ZnodePath> leftOut,
-        List<String> warnings) {
+        List<String> warnings,
+        List<LeftOut> reasons) {
     private static final int NAMES_MAX = 20;
     private static final int RECENT_MAX = 3;
+
+    public RevertPlan(
+            List<RevertStep> steps,
+            List<List<RevertWrite>> transactions,
+            String code,
+            List<ZnodePath> leftOut,
+            List<String> warnings) {
+        this(steps, transactions, code, leftOut, warnings, List.of());
+    }
 
     /** Lists paths for a message. */
     public static String names(Collection<ZnodePath> paths) {

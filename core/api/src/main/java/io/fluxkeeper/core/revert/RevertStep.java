@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param data whether an update replaces the data
  * @param acl whether an update replaces the ACL
- * @param note why the result will differ from the past; null if it will not
+ * @param note why the result will differ from the past, or that the znode had expired; otherwise null
  */
 public record RevertStep(
         ZnodePath path,

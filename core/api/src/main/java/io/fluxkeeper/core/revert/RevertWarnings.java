@@ -15,6 +15,7 @@ final class RevertWarnings {
     private final Set<ZnodePath> queues = new TreeSet<>();
     private final List<ZnodePath> counters = new ArrayList<>();
     private final List<ZnodePath> versions = new ArrayList<>();
+    private final List<ZnodePath> expired = new ArrayList<>();
     private int elements;
 
     void deletes(ZnodePath path) {
@@ -33,6 +34,10 @@ final class RevertWarnings {
         versions.add(path);
     }
 
+    void revivesExpired(ZnodePath path) {
+        expired.add(path);
+    }
+
     List<String> texts() {
         List<String> texts = new ArrayList<>();
         if (elements > 0) {
@@ -42,6 +47,10 @@ final class RevertWarnings {
         if (!counters.isEmpty()) {
             texts.add("this lowers the number in " + RevertPlan.names(counters)
                     + "; a counter would give out its numbers again");
+        }
+        if (!expired.isEmpty()) {
+            texts.add("this brings back TTL znodes that had expired, and starts their TTL again: "
+                    + RevertPlan.names(expired));
         }
         if (!versions.isEmpty()) {
             texts.add("the version of " + RevertPlan.names(versions)

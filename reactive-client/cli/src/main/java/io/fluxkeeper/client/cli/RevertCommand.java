@@ -16,6 +16,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.revert.LeftOut;
 import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertStep;
@@ -42,11 +43,12 @@ import reactor.core.publisher.Mono;
         description = {
             "Puts a subtree back as it was, after a preview.",
             "On a terminal, it asks first. Otherwise it needs --yes or --confirm, and exits with 1 without them.",
-            "It also exits with 1 if it has left anything out.",
+            "It also exits with 1 if it has left anything out, and prints the command that restores it.",
             ""
         })
 final class RevertCommand extends ServiceCommand {
     private static final String REOPEN = "--reopen";
+    private static final String OVERWRITE = "--overwrite";
     private static final String LEAVE_OUT = "to restore the rest, add --except PATH for each, or --partial";
 
     /** The mutually exclusive answers to the preview. */
@@ -88,6 +90,12 @@ final class RevertCommand extends ServiceCommand {
             paramLabel = "ZXID-ZXID",
             description = "The deletion to undelete, from 'history --timeline'. Default: the latest.")
     private @Nullable String range;
+
+    @Option(
+            names = OVERWRITE,
+            order = 6,
+            description = "With --undelete: also replace the znodes that were created again.")
+    private boolean overwrite;
 
     @Option(
             names = "--except",
@@ -139,8 +147,10 @@ final class RevertCommand extends ServiceCommand {
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);
         }
-        if (range != null && !undelete) {
-            throw new ParameterException(Objects.requireNonNull(spec).commandLine(), "--deletion requires --undelete");
+        if ((range != null || overwrite) && !undelete) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    (overwrite ? OVERWRITE : "--deletion") + " requires --undelete");
         }
         Console console = environment().console();
         Prompt prompt = environment().root().prompt();
@@ -193,7 +203,7 @@ final class RevertCommand extends ServiceCommand {
         return ProgressReport.await(
                 service,
                 environment().console(),
-                plan(client, new RevertOptions(reopen, partial, except, read::set)),
+                plan(client, new RevertOptions(reopen, partial, except, read::set, overwrite)),
                 () -> "planning: " + read + " znodes so far");
     }
 
@@ -279,7 +289,27 @@ final class RevertCommand extends ServiceCommand {
                 .console()
                 .printError("the revert is partial: it leaves out znodes at or below "
                         + RevertPlan.names(revert.leftOut()));
+        printRemedy(revert);
         return Cli.REFUSED;
+    }
+
+    /** Prints the command for the smallest subtree that has all the left-out znodes that an option restores. */
+    private void printRemedy(Revert revert) {
+        List<LeftOut> restorable = revert.leftOutReasons().stream()
+                .filter(left -> left.needsOverwrite() || left.needsReopen())
+                .toList();
+        if (restorable.isEmpty()) {
+            return;
+        }
+        List<ZnodePath> paths = restorable.stream().map(LeftOut::path).toList();
+        ZnodePath top = paths.get(0);
+        while (!paths.stream().allMatch(top::contains)) {
+            top = Objects.requireNonNull(top.parent());
+        }
+        printCommand(
+                "to restore "
+                        + (paths.size() < revert.leftOut().size() ? RevertPlan.names(paths) : "what was left out"),
+                command(top, revert.at(), reopen || restorable.stream().anyMatch(LeftOut::needsReopen), undelete));
     }
 
     private void printPreview(BlockingClient service, Revert revert) throws InterruptedException {
@@ -356,6 +386,7 @@ final class RevertCommand extends ServiceCommand {
             Revert.Progress reached = Objects.requireNonNull(progress.get());
             if (failure instanceof BadVersionException && partial) {
                 exitCode(revert);
+                printCommand("to restore the changed znodes too", command(path, revert.at(), reopen, undelete));
                 printCommand("to undo this", undoCommand(revert, PointInTime.of(reached.before())));
                 return code;
             } else if (failure instanceof BadVersionException) {
@@ -410,20 +441,27 @@ final class RevertCommand extends ServiceCommand {
     private String undoCommand(Revert revert, PointInTime before) {
         boolean replacesAcl =
                 revert.steps().stream().anyMatch(step -> step.acl() || step.action() == RevertStep.Action.REPLACE);
-        return PrintedCommand.revert(environment(), path, before, options(reopen || replacesAcl));
+        return PrintedCommand.revert(environment(), path, before, options(path, reopen || replacesAcl));
     }
 
     private String command(PointInTime point, String... more) {
-        List<String> options = options(reopen);
-        options.addAll(List.of(more));
-        return deletion == null
-                ? PrintedCommand.revert(environment(), path, point, options)
-                : PrintedCommand.revert(environment(), path, Timeline.options(deletion), options);
+        return command(path, point, reopen, overwrite, more);
     }
 
-    private List<String> options(boolean reopens) {
+    private String command(ZnodePath top, PointInTime point, boolean reopens, boolean overwrites, String... more) {
+        List<String> options = options(top, reopens);
+        if (overwrites) {
+            options.add(OVERWRITE);
+        }
+        options.addAll(List.of(more));
+        return deletion == null
+                ? PrintedCommand.revert(environment(), top, point, options)
+                : PrintedCommand.revert(environment(), top, Timeline.options(deletion), options);
+    }
+
+    private List<String> options(ZnodePath top, boolean reopens) {
         List<String> options = new ArrayList<>(reopens ? List.of(REOPEN) : List.of());
-        except.forEach(each -> options.addAll(List.of("--except", each.value())));
+        except.stream().filter(top::contains).forEach(each -> options.addAll(List.of("--except", each.value())));
         if (partial) {
             options.add("--partial");
         }

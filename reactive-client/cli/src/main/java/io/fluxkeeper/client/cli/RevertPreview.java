@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.client.past.Deletion;
+import io.fluxkeeper.core.revert.LeftOut;
 import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -43,7 +44,10 @@ record RevertPreview(
                         .map(count -> count.getValue() + " to " + name(count.getKey()))
                         .collect(Collectors.joining(", "))
                 + atomicity());
-        if (steps.stream().anyMatch(step -> String.valueOf(step.note()).contains("old ACL"))) {
+        if (revert.leftOutReasons().stream().anyMatch(LeftOut::needsOverwrite)) {
+            lines.add("Pass --overwrite to replace the znodes that were created again.");
+        }
+        if (revert.leftOutReasons().stream().anyMatch(LeftOut::needsReopen)) {
             lines.add("Pass --reopen to restore the old ACLs exactly.");
         }
         return lines;

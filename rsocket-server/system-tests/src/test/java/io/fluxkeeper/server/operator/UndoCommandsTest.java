@@ -320,7 +320,8 @@ class UndoCommandsTest {
         ok(ANNA, "setacl", "/reopen", OWN + ",ip:10.0.0.1:r");
         String then = put("/before-reopen", "");
         ok(ANNA, "setacl", "/reopen", OWN);
-        assertThat(ok(ANNA, "revert", "/reopen", "--to", then).out()).contains("keep    /reopen: ", "Pass --reopen");
+        assertThat(fails(1, "--reopen", ANNA, "revert", "/reopen", "--to", then).out())
+                .contains("keep    /reopen: ", "Pass --reopen");
         ok(ANNA, "setacl", "/reopen", OWN + ",world:anyone:w");
 
         fails(1, "use --reopen", ANNA, "revert", "/reopen", "--to", then, "--yes");

@@ -50,7 +50,7 @@ final class RandomChanges {
     private static final Acl ANNA = new Acl(Acl.ALL, new Identity("digest", "anna:" + digestOf("anna:secret")));
 
     /** From the most open to the most closed. */
-    private static final List<List<Acl>> ACLS =
+    static final List<List<Acl>> ACLS =
             Arrays.asList(null, List.of(ANNA, new Acl(Acl.READ, Identity.ANYONE)), List.of(ANNA));
 
     static final List<ZnodePath> PATHS = Stream.iterate(

@@ -58,6 +58,7 @@ class UndoModelTest {
     private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final int ROUNDS = 4;
     private static final int STEPS = 60;
+    private static final int ACCIDENTS = 30;
 
     /** The least that is allowed, so that blocks are sealed and dropped. */
     private static final long UNDO_BYTES = 64 << 10;
@@ -126,6 +127,22 @@ class UndoModelTest {
                     changes.compareAroundClosing(anna, stranger);
                     assertThat(changes.outcomes).containsKeys("CREATE", "DELETE", "NO_AUTH", "PAST_INCOMPLETE");
                 });
+    }
+
+    @ParameterizedTest(name = "-Dundo.seed={0}")
+    @MethodSource("seeds")
+    void whatIsNotLeftOutIsAsItWasAlthoughProgramsRecreateZnodes(long seed) {
+        Simulation.peers(1).seed(seed).run(ensemble -> {
+            Mono<FluxkeeperClient> anna = FluxkeeperClient.builder()
+                    .addresses(ensemble.addresses())
+                    .authenticate("digest", "anna:secret")
+                    .connect();
+            RecreatingPrograms programs = new RecreatingPrograms(ensemble, ensemble.await(anna), ensemble.await(anna));
+            for (int accident = 0; accident < ACCIDENTS; accident++) {
+                programs.deleteAndUndo(ZnodePath.of("/app-" + accident));
+            }
+            assertThat(programs.outcomes).contains("whole", "left out");
+        });
     }
 
     /** {@code RetentionTest} checks the restore points, and the default room. */
