@@ -33,7 +33,8 @@ final class MirrorCommand extends ServiceCommand {
     @Option(
             names = "--delete",
             order = 2,
-            description = "Delete the file while the znode does not exist. By default, the file keeps its contents.")
+            description =
+                    "Delete the file while the znode does not exist; it comes back with its permissions. By default, the file keeps its contents.")
     private boolean deletes;
 
     @Parameters(

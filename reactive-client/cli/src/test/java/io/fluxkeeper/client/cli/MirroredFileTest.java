@@ -7,6 +7,8 @@ import com.sun.jna.NativeLong;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Assumptions;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledOnOs(OS.LINUX)
 class MirroredFileTest {
@@ -51,6 +55,35 @@ class MirroredFileTest {
         assertThat(aclOf(file)).isEqualTo(ONE_READER);
         assertThat(file).hasContent("x");
         assertThat(directory.toFile().list()).containsExactly("secret");
+    }
+
+    @Test
+    void aDeletedFileComesBackWithItsModeAndAclInAnotherProcess() throws IOException {
+        Path file = Files.writeString(directory.resolve("secret"), "old");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
+
+        assertThat(new MirroredFile(file).update(null)).isTrue();
+        assertThat(new MirroredFile(file).update(null)).isFalse();
+        assertThat(file).doesNotExist();
+        assertThat(directory.toFile().listFiles())
+                .allSatisfy(left -> assertThat(left).isEmpty());
+        new MirroredFile(file).update(new byte[] {'x'});
+
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(old.permissions());
+        assertThat(directory.toFile().list()).containsExactly("secret");
+
+        setAcl(file, ACCESS);
+        new MirroredFile(file).update(null);
+        new MirroredFile(file).update(new byte[] {'y'});
+        assertThat(aclOf(file)).isEqualTo(ONE_READER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rw-r-----, rw-------", "rw-rw-r--, rw-r--r--", "rw----r--, rw-------"})
+    void anotherGroupGainsNothing(String mode, String narrowed) {
+        assertThat(MirroredFile.forAnotherGroup(PosixFilePermissions.fromString(mode)))
+                .isEqualTo(PosixFilePermissions.fromString(narrowed));
     }
 
     @Test
