@@ -2,13 +2,15 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.protocol.EventType;
+import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the RESET and EXACT markers from a program that reads one znode's data, which would take them for empty values. Not thread-safe. */
+/** Keeps the RESET and EXACT markers from a program, which would act on their empty path and data. Not thread-safe. */
 final class MarkerFilter {
     private final EventProgram program;
     private final ZnodePath path;
+    private final WatchScope scope;
     private final Console console;
 
     private boolean resetting;
@@ -16,9 +18,10 @@ final class MarkerFilter {
     /** The latest event since the reset. It waits for the next one, because the last event gets the marker's position. */
     private @Nullable TreeEvent held;
 
-    MarkerFilter(EventProgram program, ZnodePath path, Console console) {
+    MarkerFilter(EventProgram program, ZnodePath path, WatchScope scope, Console console) {
         this.program = program;
         this.path = path;
+        this.scope = scope;
         this.console = console;
     }
 
@@ -33,7 +36,8 @@ final class MarkerFilter {
         held = null;
         if (event instanceof TreeEvent.Reset) {
             resetting = true;
-            console.printError("some changes are no longer available; continuing with the current data");
+            console.printError("some changes are no longer available; continuing with the current data"
+                    + (scope == WatchScope.ZNODE ? "" : ", without the deletions in between (see --markers)"));
             return true;
         }
         if (!resetting) {
@@ -41,7 +45,7 @@ final class MarkerFilter {
         }
         if (event instanceof TreeEvent.Exact) {
             resetting = false;
-            if (previous == null) {
+            if (previous == null && scope != WatchScope.CHILDREN) { // the watched znode itself is missing
                 previous = new TreeEvent.Changed(event.zxid(), event.position(), EventType.DELETED, path, null, null);
             }
         } else {

@@ -66,7 +66,7 @@ final class WatchCommand extends StreamCommand {
     @Option(
             names = "--markers",
             order = 9,
-            description = "With --data for a single znode, also run COMMAND for RESET and EXACT, which have no data.")
+            description = "Also run COMMAND for RESET and EXACT, which have no path and no data.")
     private boolean markers;
 
     @Parameters(
@@ -94,9 +94,8 @@ final class WatchCommand extends StreamCommand {
      */
     private int runForEach(FluxkeeperClient client, WatchSpec spec) throws InterruptedException {
         EventProgram program = new EventProgram(command, withData, environment().console());
-        MarkerFilter filter = new MarkerFilter(program, path, environment().console());
-        // Among several znodes, only the markers let the program notice those that were deleted meanwhile.
-        boolean hidesMarkers = withData && !markers && watchScope() == WatchScope.ZNODE;
+        MarkerFilter filter =
+                new MarkerFilter(program, path, watchScope(), environment().console());
         boolean succeeded = true;
         long left = count == null ? Long.MAX_VALUE : count;
         WatchSpec next = spec;
@@ -105,7 +104,7 @@ final class WatchCommand extends StreamCommand {
                     new BlockingFluxIterator<>(client.watch(next), EventProgram.AHEAD)) {
                 while ((left > 0 || filter.isResetting()) && events.hasNext()) {
                     TreeEvent event = events.next();
-                    succeeded &= hidesMarkers ? filter.accept(event) : program.run(event, event.position());
+                    succeeded &= markers ? program.run(event, event.position()) : filter.accept(event);
                     left--;
                 }
                 break;
