@@ -12,12 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Guards a revert to a point such as {@code 1:30}, which is both a time of day and one of an ensemble's first zxids. Scripts pass such
- * zxids to a young ensemble, whereas a person who means the time would lose nearly all data.
+ * zxids to a young ensemble, whose past does not include that time. Elsewhere, a person who means the time would lose nearly all data.
  */
 final class MistakenTime {
-    /** The most znodes that an unconfirmed revert to such a zxid may delete or overwrite. */
-    static final int LOSSES_MAX = 100;
-
     /** The time may be meant in the morning or in the afternoon. */
     private static final int HALF_DAY_HOURS = 12;
 
@@ -43,12 +40,8 @@ final class MistakenTime {
         long losses = revert.steps().stream()
                 .filter(step -> step.action() != RevertStep.Action.CREATE && step.action() != RevertStep.Action.KEEP)
                 .count();
-        if (!unasked
-                || !isLikely(
-                        zxid,
-                        losses,
-                        PastEntries.reachIfKnown(service, path),
-                        ZonedDateTime.now(ZoneId.systemDefault()))) {
+        PastReach reach = unasked && losses > 0 ? PastEntries.reachIfKnown(service, path) : null;
+        if (reach == null || !includesTime(reach, zxid, ZonedDateTime.now(ZoneId.systemDefault()))) {
             console.printError("warning: " + to.doubt());
             return false;
         }
@@ -59,16 +52,13 @@ final class MistakenTime {
         return true;
     }
 
-    /** Whether much would be lost, or anything at all while the past also includes that time of day. */
-    static boolean isLikely(Zxid zxid, long losses, @Nullable PastReach reach, ZonedDateTime now) {
+    /** Whether the past includes the time of day that looks like the zxid. */
+    static boolean includesTime(PastReach reach, Zxid zxid, ZonedDateTime now) {
         ZonedDateTime time =
                 now.with(LocalTime.of((int) zxid.epoch(), (int) zxid.counter())).plusHours(HALF_DAY_HOURS);
         while (time.isAfter(now)) {
             time = time.minusHours(HALF_DAY_HOURS);
         }
-        return losses > LOSSES_MAX
-                || losses > 0
-                        && (reach == null
-                                || reach.timeMillis() <= time.toInstant().toEpochMilli());
+        return reach.timeMillis() <= time.toInstant().toEpochMilli();
     }
 }

@@ -94,17 +94,16 @@ class PastPointConverterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 13:31, false", "101, 13:31, true", "1, 13:29, true", "0, 01:00, false"})
-    void anEarlyZxidIsTakenForATimeIfMuchIsLostOrThePastHasThatTime(int losses, String pastBegins, boolean likely) {
+    @CsvSource({"13:31, false", "13:29, true", "01:00, true"})
+    void anEarlyZxidMayBeATimeOnlyIfThePastHasThatTime(String pastBegins, boolean likely) {
         PastReach reach = new PastReach(
                 Zxid.of(1, 1),
                 Instant.parse("2026-01-31T" + pastBegins + ":00Z").toEpochMilli(),
                 null);
 
-        assertThat(MistakenTime.isLikely(
-                        Zxid.of(1, 30),
-                        losses,
+        assertThat(MistakenTime.includesTime(
                         reach,
+                        Zxid.of(1, 30),
                         Instant.parse("2026-02-01T01:00:00Z").atZone(ZoneOffset.UTC)))
                 .isEqualTo(likely);
     }
