@@ -18,6 +18,7 @@ import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
@@ -204,6 +205,11 @@ public final class RawClient {
     /** Emits why a delete of this subtree may be permanent; empty if it can be undone. Fails if its past cannot be read at all. */
     public Mono<String> undoObstacle(String path) {
         return root.checked(() -> UndoForecast.obstacle(PastPages.of(session, root.resolve(path))));
+    }
+
+    /** Reads the limits of the undo log, and what it holds. Fails if the ensemble keeps no past. */
+    public Mono<UndoLimits> undoLimits() {
+        return root.checked(() -> UndoForecast.limits(PastPages.of(session, root.resolve("/"))));
     }
 
     /**

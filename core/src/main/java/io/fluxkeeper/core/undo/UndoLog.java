@@ -4,6 +4,7 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.Znode;
@@ -395,6 +396,18 @@ public final class UndoLog implements TreePlan.Replacements {
     /** The size of all records, and of the blobs that they keep on disk. */
     public long weight() {
         return open.weight() + blocks.weight();
+    }
+
+    /** Reports what lower limits would erase. */
+    public UndoLimits.Usage usage(long nowMillis) {
+        long oldest = nowMillis;
+        for (UndoBlock block : blocks.after("")) {
+            oldest = Math.min(oldest, block.last.timeMillis()); // a block expires with its newest record
+        }
+        for (UndoRecords records = open.records(); records.next(); ) {
+            oldest = Math.min(oldest, records.replaced().timeMillis());
+        }
+        return new UndoLimits.Usage(weight(), room.bytesMax(), room.defaultBytes(), nowMillis - oldest);
     }
 
     /** The log's share of the state's digest. */

@@ -9,6 +9,7 @@ import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import java.util.Objects;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Tells before a delete whether the undo log will keep it. */
@@ -23,6 +24,20 @@ public final class UndoForecast {
 
     static UndoLimits limitsOf(ServerReply.Past overview) {
         return Objects.requireNonNullElse(overview.limits(), OLD_PEER);
+    }
+
+    public static Mono<UndoLimits> limits(PastPages pages) {
+        return pages.overview().map(UndoForecast::limitsOf);
+    }
+
+    /** Whether the undo log is known to have free room for the delete of these znodes, so that it drops nothing now. */
+    public static Mono<Boolean> fitsNow(UndoLimits limits, Flux<PastEntry> deleted) {
+        UndoLimits.Usage usage = limits.usage();
+        return usage == null || limits.diskFull()
+                ? Mono.just(false)
+                : deleted.map(UndoForecast::bytesOf)
+                        .scan(usage.bytes(), Long::sum)
+                        .all(bytes -> bytes <= usage.roomBytes());
     }
 
     /** Emits why a delete of the subtree may be permanent; empty if it can be undone. Fails if the past cannot be read at all. */

@@ -104,7 +104,8 @@ final class PeerQueries {
                     limits.semanticsVersion(),
                     front.limits().requestBytesMax(),
                     limits.undoableBytes(),
-                    limits.diskFull()));
+                    limits.diskFull(),
+                    limits.usage()));
         }
         if (answer instanceof ServerReply.Members members) {
             return withBoundAddress(members);

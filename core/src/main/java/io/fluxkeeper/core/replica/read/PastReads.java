@@ -120,7 +120,8 @@ final class PastReads {
                 context.state.semanticsVersion(),
                 null,
                 context.state.undo().undoableBytes(),
-                !context.broadcast.hasDiskSpace());
+                !context.broadcast.hasDiskSpace(),
+                context.state.undo().usage(context.nowMillis));
     }
 
     private void loaded(Running scanning, String key, byte @Nullable [] row) {

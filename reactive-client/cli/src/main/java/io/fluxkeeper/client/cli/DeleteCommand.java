@@ -5,6 +5,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.past.Deletion;
+import io.fluxkeeper.client.past.UndoForecast;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -62,7 +63,7 @@ final class DeleteCommand extends ServiceCommand {
     @Option(
             names = {"-y", "--yes"},
             order = 4,
-            description = "With -r on a terminal: do not ask if the delete may be permanent.")
+            description = "With -r on a terminal: do not ask if the undo log has no room for the delete.")
     private boolean yes;
 
     @Parameters(
@@ -122,7 +123,11 @@ final class DeleteCommand extends ServiceCommand {
         }
         Outlook outlook = forecast(service);
         Prompt prompt = environment().root().prompt();
-        if (outlook == Outlook.AT_RISK && !yes && prompt != null && !prompt.confirm("Delete " + path + "?")) {
+        if (outlook == Outlook.AT_RISK
+                && !yes
+                && prompt != null
+                && !fitsNow(service)
+                && !prompt.confirm("Delete " + path + "?")) {
             environment().console().printError("nothing was deleted");
             return Cli.REFUSED;
         }
@@ -185,6 +190,21 @@ final class DeleteCommand extends ServiceCommand {
                 console.printError("WARNING: this delete may be permanent: " + Failures.describe(unreadable));
             }
             return Outlook.NO_PAST;
+        } finally {
+            service.begin();
+        }
+    }
+
+    /** A delete that is at risk only once the undo log fills up destroys nothing now. */
+    private boolean fitsNow(BlockingClient service) throws InterruptedException {
+        FluxkeeperClient client = service.forWrites();
+        try {
+            return service.awaitEnd(client.raw()
+                    .undoLimits()
+                    .flatMap(limits -> UndoForecast.fitsNow(
+                            limits,
+                            client.asOf(client.lastSeen()).entries(path.value(), PastEntries.ALL_LEVELS, false)))
+                    .onErrorReturn(RefusedException.class, false));
         } finally {
             service.begin();
         }

@@ -3,8 +3,8 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.link.process.SystemText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Prompts for a password. The password is not taken from an argument, because other users of the machine can see
@@ -24,24 +24,38 @@ final class PasswordPrompt {
     static String read(String user, CommandEnvironment environment) throws InterruptedException {
         Console console = environment.console();
         java.io.Console terminal = ShellCommand.isTerminal(console) ? System.console() : null;
-        String password = terminal == null ? fromInput(environment) : fromTerminal(terminal, user);
+        String password = terminal == null ? fromInput(environment) : fromTerminal(terminal, user, environment);
         if (password.isEmpty()) {
             throw new IllegalArgumentException("the password is empty");
         }
         return SystemText.requireIntact(password, "the password");
     }
 
-    private static String fromTerminal(java.io.Console terminal, String user) {
-        char[] first = orEmpty(terminal.readPassword("Password for %s: ", user));
-        char[] second = orEmpty(terminal.readPassword("Retype password: "));
-        if (!Arrays.equals(first, second)) {
+    private static String fromTerminal(java.io.Console terminal, String user, CommandEnvironment environment)
+            throws InterruptedException {
+        String first = ask(terminal, "Password for " + user + ": ", environment);
+        if (!first.equals(ask(terminal, "Retype password: ", environment))) {
             throw new IllegalArgumentException("the passwords do not match");
         }
-        return new String(first);
+        return first;
     }
 
-    private static char[] orEmpty(char @Nullable [] typed) {
-        return typed == null ? new char[0] : typed;
+    private static String ask(java.io.Console terminal, String question, CommandEnvironment environment)
+            throws InterruptedException {
+        Prompt.Input hidden = text -> {
+            char[] typed = terminal.readPassword("%s", text);
+            return typed == null ? null : new String(typed);
+        };
+        try {
+            // This read cannot be interrupted. Abandoned in the shell, it would swallow the next command.
+            String password = environment.outlivesCommand()
+                    ? hidden.ask(question)
+                    : new Prompt(environment.console(), hidden).ask(question);
+            return Objects.requireNonNullElse(password, "");
+        } catch (IOException | TimeoutException failure) {
+            throw new IllegalArgumentException(
+                    failure.getMessage() + "; a script can pass the password on standard input", failure);
+        }
     }
 
     private static String fromInput(CommandEnvironment environment) throws InterruptedException {

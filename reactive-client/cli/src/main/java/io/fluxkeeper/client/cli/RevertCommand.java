@@ -365,7 +365,7 @@ final class RevertCommand extends ServiceCommand {
         } else if (prompt.confirm("Revert " + path + "?")) {
             return true;
         } else {
-            environment().console().printError("nothing was reverted");
+            printConfirmCommand(revert, "nothing was reverted; to apply this plan later");
         }
         return false;
     }

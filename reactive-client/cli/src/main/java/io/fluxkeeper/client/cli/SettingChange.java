@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.options.Durations;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.UndoLimits;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
@@ -62,9 +63,23 @@ record SettingChange(String name, long value, boolean bare) {
         return name.equals(UNDO_MILLIS) || name.equals(UNDO_BYTES_MAX);
     }
 
-    /** Says what this change erases; null if it erases nothing, or if the ensemble will reject it. */
-    @Nullable String lossOfPast(ServerReply.SettingValue current) {
+    private boolean holds(UndoLimits.Usage usage) {
+        if (usage.bytes() == 0) {
+            return true;
+        }
+        return name.equals(UNDO_MILLIS)
+                ? value > usage.ageMillis()
+                : usage.bytes() <= (value == 0 ? usage.defaultRoomBytes() : value);
+    }
+
+    /**
+     * Says what this change erases now; null if it erases nothing, or if the ensemble will reject it.
+     *
+     * @param usage null if the peer does not tell, so that any lower limit may erase something
+     */
+    @Nullable String lossOfPast(ServerReply.SettingValue current, UndoLimits.@Nullable Usage usage) {
         if (!boundsPast()
+                || usage != null && holds(usage)
                 || !current.name().equals(name)
                 || value == current.value()
                 || value != 0

@@ -1,7 +1,11 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.UndoLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -25,7 +29,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the settings of the ensemble, or changes them atomically without a restart.",
             "Changes apply to all peers at once; a session keeps the timeout it was opened with.",
-            "Lowering undoMillis or undoBytesMax erases a part of the past, so the command asks first.",
+            "If a lower undoMillis or undoBytesMax would erase a part of the past now, the command asks first.",
             "From semantics version 8, undoBytesMax=0 lets the room follow the size of the tree.",
             "Raising semanticsVersion is permanent: older releases can no longer read the data.",
             ""
@@ -56,7 +60,7 @@ final class SettingsCommand extends ServiceCommand {
         Map<String, Long> changes = given.stream().collect(Collectors.toMap(SettingChange::name, SettingChange::value));
         FluxkeeperClient client = service.forReads();
         if (!yes && given.stream().anyMatch(SettingChange::boundsPast)) {
-            int code = confirmLosses(given, service.await(client.admin().settings()));
+            int code = confirmLosses(given, service.await(client.admin().settings()), undoUsage(service));
             if (code != Cli.OK) {
                 return code;
             }
@@ -94,21 +98,33 @@ final class SettingsCommand extends ServiceCommand {
         return changes.values();
     }
 
+    /** Returns null if the peer does not tell. */
+    private static UndoLimits.@Nullable Usage undoUsage(BlockingClient service) throws InterruptedException {
+        try {
+            return service.await(service.forReads().raw().undoLimits()).usage();
+        } catch (RefusedException | BadRequestException unknown) {
+            boolean undoIsOff = Failures.hasCode(unknown, ErrorCode.PAST_INCOMPLETE);
+            return undoIsOff ? new UndoLimits.Usage(0, 0, 0, 0) : null;
+        }
+    }
+
     /** Returns the exit code. Scripts for 0.5.0 pass plain numbers and cannot know {@code --yes}, so they get only the warning. */
-    private int confirmLosses(Collection<SettingChange> changes, ServerReply.Settings current)
+    private int confirmLosses(
+            Collection<SettingChange> changes, ServerReply.Settings current, UndoLimits.@Nullable Usage usage)
             throws InterruptedException {
         Console console = environment().console();
         List<SettingChange> erasing = new ArrayList<>();
         for (SettingChange change : changes) {
             current.settings().stream()
-                    .flatMap(setting -> Stream.ofNullable(change.lossOfPast(setting)))
+                    .flatMap(setting -> Stream.ofNullable(change.lossOfPast(setting, usage)))
                     .forEach(loss -> {
-                        console.printError("warning: " + loss
-                                + (change.mayLackUnit()
-                                        ? "; a plain number counts milliseconds, so add a unit, as in 14d"
-                                        : ""));
+                        console.printError("warning: " + loss);
                         erasing.add(change);
                     });
+            if (change.mayLackUnit()) {
+                console.printError("warning: a plain number for " + change.name()
+                        + " counts milliseconds; for days, add a unit, as in 14d");
+            }
         }
         Prompt prompt = environment().root().prompt();
         if (prompt == null && erasing.stream().anyMatch(change -> !change.bare() || change.mayLackUnit())) {

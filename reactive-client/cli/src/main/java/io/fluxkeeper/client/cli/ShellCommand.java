@@ -71,7 +71,7 @@ final class ShellCommand extends ServiceCommand {
             terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
             // A second reader keeps the answers out of the history.
             LineReader answers = LineReaderBuilder.builder().terminal(terminal).build();
-            environment().root().promptThrough(question -> answer(answers, question, console));
+            environment().root().promptThrough(new Prompt(console, question -> answer(answers, question, console)));
             return run(() -> prompted(reader, console), console);
         }
     }

@@ -48,7 +48,7 @@ class ScriptsIT extends ShellScripts {
         assertThat(file("app.conf")).as(watch.output()).isEqualTo("new");
         assertThat(file("runs")).matches("PRESENT \\d+:\\d+@\\w+\n");
 
-        succeeds("fluxkeeper watch --data --subtree --count 3 --from " + from
+        succeeds("fluxkeeper watch --data --subtree --markers --count 3 --from " + from
                 + " /config -- sh -c 'echo $FLUXKEEPER_TYPE >> types'");
         assertThat(file("types")).isEqualTo("RESET\nPRESENT\nEXACT\n");
     }
@@ -68,6 +68,18 @@ class ScriptsIT extends ShellScripts {
         assertThat(file("real")).isEqualTo("two");
         assertThat(Files.getPosixFilePermissions(directory.resolve("real")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+    }
+
+    @Test
+    void onATerminalCommandsAskOnlyIfSomethingWouldBeLostNow() throws Exception {
+        client.at("/large").put(new byte[900_000]).block(DEADLINE);
+        succeeds("""
+    on_terminal() { echo n | script -qec "fluxkeeper $1 --token-file $TOKEN" /dev/null; }
+    on_terminal 'settings undoBytesMax=1048576'
+    on_terminal 'delete -r /large'
+    on_terminal 'settings undoBytesMax=65536' > asked || true
+    """);
+        assertThat(file("asked")).contains("[y/N]", "nothing was changed");
     }
 
     @Test

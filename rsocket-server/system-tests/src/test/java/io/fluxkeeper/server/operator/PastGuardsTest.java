@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.Zxid;
@@ -8,6 +9,8 @@ import io.fluxkeeper.server.SinglePeerEnsemble;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,10 +70,14 @@ class PastGuardsTest {
 
     @Test
     void thePastIsNotErasedUnasked() {
-        put("/a", "");
+        for (int i = 0; i < 3; i++) {
+            put("/a", Integer.toString(i).repeat(100_000));
+        }
+        await().atMost(SOON)
+                .until(() -> client.raw().undoLimits().block(SOON).usage().ageMillis() > 14);
         assertThat(exits(2, "settings", "undoMillis=14").err()).contains("0.014s", "14d", "--yes");
-        exits(2, "settings", "undoMillis=14m");
-        exits(2, "settings", "undoBytesMax=1MiB");
+        exits(2, "settings", "undoMillis=0s");
+        exits(2, "settings", "undoBytesMax=64KiB");
         assertThat(exits(0, "settings").out())
                 .containsPattern("undoMillis +604800000")
                 .containsPattern("undoBytesMax +0 ");
@@ -78,8 +85,18 @@ class PastGuardsTest {
         assertThat(exits(0, "settings", "undoMillis=14d").err()).isEmpty();
         assertThat(exits(1, "settings", "undoBytesMax=14").err())
                 .contains("is 0, to follow the size of the tree, or 65536");
-        assertThat(exits(0, "settings", "undoMillis=86400000").err()).contains("older than 24h");
-        assertThat(exits(0, "settings", "--yes", "undoMillis=14m").out()).contains("840000");
+        assertThat(exits(0, "settings", "undoBytesMax=65536").err()).contains("does not fit into 65536 bytes");
+        assertThat(exits(0, "settings", "--yes", "undoMillis=0s").out()).containsPattern("undoMillis +0 ");
+    }
+
+    @Test
+    void aLimitThatErasesNothingNowNeedsNoConfirmation() {
+        put("/a", "old");
+        put("/a", "new");
+
+        for (String change : List.of("undoBytesMax=1GiB", "undoBytesMax=1MiB", "undoBytesMax=0B", "undoMillis=14m")) {
+            assertThat(exits(0, "settings", change).err()).isEmpty();
+        }
     }
 
     @Test
@@ -101,18 +118,15 @@ class PastGuardsTest {
     }
 
     @Test
-    void aTimeOfDayIsNotTakenForAnEarlyZxid() {
+    void aYoungEnsembleTakesAnEarlyZxidForAZxid() {
         for (int i = 0; i < 150; i++) {
             put("/app/" + i, "");
         }
+        // The ensemble's past must not include the zxid's time of day.
+        String zxid = LocalTime.now(ZoneId.systemDefault()).getMinute() < 30 ? "1:45" : "1:15";
 
-        assertThat(exits(2, "revert", "/app", "--to", "1:30", "--yes").err())
-                .contains("1:30:00 for the time", "1:030 for the zxid");
-        exits(0, "stat", "/app/149");
+        assertThat(exits(0, "revert", "/app", "--to", zxid, "--yes").err()).contains("was read as a zxid");
 
-        exits(0, "delete", "/app/0");
-        exits(0, "revert", "/app/0", "--to", "1:30", "--yes");
-        exits(0, "revert", "/app", "--to", "1:030", "--yes");
         exits(1, "stat", "/app/149");
     }
 }
