@@ -43,6 +43,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
     <ace.version>1.41.0</ace.version>
+    <jsdiff.version>5.1.0</jsdiff.version>
+    <uplot.version>1.6.30</uplot.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>

@@ -202,8 +202,8 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <targetPath>console/ace</targetPath>
-        <directory>${project.build.directory}/ace</directory>
+        <targetPath>console</targetPath>
+        <directory>${project.build.directory}/webjars</directory>
       </resource>
     </resources>
     <plugins>
@@ -219,10 +219,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- The console's editor. Only the files that ConsolePage serves are copied, so that applications do not
-               inherit the whole WebJar. -->
+          <!-- The console's editor, charts and diffs. Only the files that ConsolePage serves are copied, so that
+               applications do not inherit the whole WebJars. -->
           <execution>
-            <id>console-editor</id>
+            <id>console-libraries</id>
             <goals>
               <goal>unpack</goal>
             </goals>
@@ -237,9 +237,30 @@
                   <fileMappers>
                     <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
                   </fileMappers>
+                  <outputDirectory>${project.build.directory}/webjars/ace</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>uplot</artifactId>
+                  <version>${uplot.version}</version>
+                  <includes>**/LICENSE,**/uPlot.iife.min.js,**/uPlot.min.css</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
+                  </fileMappers>
+                  <outputDirectory>${project.build.directory}/webjars/uplot</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>diff</artifactId>
+                  <version>${jsdiff.version}</version>
+                  <includes>**/LICENSE,**/dist/diff.min.js</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
+                  </fileMappers>
+                  <outputDirectory>${project.build.directory}/webjars/diff</outputDirectory>
                 </artifactItem>
               </artifactItems>
-              <outputDirectory>${project.build.directory}/ace</outputDirectory>
+              <markersDirectory>${project.build.directory}/webjar-markers</markersDirectory>
             </configuration>
           </execution>
           <execution>

@@ -51,8 +51,16 @@
       <outputDirectory>monitoring</outputDirectory>
     </file>
     <file>
-      <source>${project.build.directory}/ace/LICENSE</source>
+      <source>${project.build.directory}/webjars/ace/LICENSE</source>
       <outputDirectory>licenses/server/ace-builds</outputDirectory>
+    </file>
+    <file>
+      <source>${project.build.directory}/webjars/diff/LICENSE</source>
+      <outputDirectory>licenses/server/jsdiff</outputDirectory>
+    </file>
+    <file>
+      <source>${project.build.directory}/webjars/uplot/LICENSE</source>
+      <outputDirectory>licenses/server/uplot</outputDirectory>
     </file>
     <!-- Built before this module, which declares a dependency on it for that. -->
     <file>

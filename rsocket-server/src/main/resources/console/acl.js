@@ -7,17 +7,17 @@ const PERMISSIONS = { c: "create", d: "delete", r: "read", w: "write", a: "admin
 
 let base = null; // the znode whose ACL is in the form
 let edited = false;
+let edits = 0; // counts the edits, so that a save can tell whether more have followed
 
 export const isEdited = () => edited;
 
 export function start(reload) {
-  const finish = () => {
-    discard();
-    return reload();
-  };
   $("acl").addEventListener("input", () => setEdited(true));
-  $("acl").addEventListener("submit", reporting("acl-error", () => save().then(finish)));
-  $("acl-undo").addEventListener("click", finish);
+  $("acl").addEventListener("submit", reporting("acl-error", () => save().then(reload)));
+  $("acl-undo").addEventListener("click", () => {
+    discard();
+    reload();
+  });
   $("acl-add").addEventListener("click", () => {
     $("acl-entries").appendChild(entry(":r")).firstChild.focus();
     setEdited(true);
@@ -42,6 +42,7 @@ export function show(znode) {
 
 function setEdited(value) {
   edited = value;
+  edits++;
   $("acl-save").disabled = $("acl-undo").disabled = !value;
 }
 
@@ -57,7 +58,7 @@ function entry(text) {
       createElement("label", [
         createElement("input", null, { type: "checkbox", value, ...granted.includes(value) && { checked: "" } }),
         name,
-      ])),
+      ], { class: "check" })),
     button("×", "Remove this entry", () => {
       item.remove();
       setEdited(true);
@@ -84,7 +85,14 @@ async function save() {
   if (entries.length === 0) {
     throw new Error("An ACL must have at least one entry.");
   }
-  await change("PUT", "acl", { ...ifUnchanged(base), version: base.stat.aversion }, entries.join("\n")).catch(error => {
-    throw error.status === CONFLICT ? new Error("The ACL has changed meanwhile. Click Undo to load the current ACL.") : error;
+  const known = base;
+  const sent = edits;
+  const { stat } = await change("PUT", "acl", { ...ifUnchanged(known), version: known.stat.aversion }, entries.join("\n")).catch(error => {
+    throw error.status === CONFLICT ? new Error("The ACL has changed meanwhile. Click Discard to load the current ACL.") : error;
   });
+  if (base === known && edits === sent) {
+    discard();
+  } else if (base === known) {
+    base = { ...known, stat }; // the later edits stay in the form, and build on the saved ACL
+  }
 }

@@ -1,10 +1,12 @@
 // The log of changes since sign-in.
 
 import { linkTo } from "./route.js";
-import { $, createElement } from "./text.js";
+import { $, badge, createElement } from "./text.js";
+import { clock } from "./units.js";
 
 const LOG_MAX = 500;
 const DRAW_MILLIS = 300;
+const LEVELS = { CREATED: "good", DATA_CHANGED: "info", DELETED: "bad" };
 
 // The changes not yet drawn. They are drawn in batches, so that a burst of changes does not freeze the page.
 const pending = [];
@@ -25,13 +27,12 @@ export function record(event) {
 
 function draw({ event, at }) {
   const item = createElement("li", null, { "data-path": event.path, "data-type": event.type });
-  const version = event.stat && event.type === "DATA_CHANGED" ? `, version ${event.stat.version}` : "";
+  const version = event.stat && event.type === "DATA_CHANGED" ? `version ${event.stat.version}` : "";
   const type = event.type.toLowerCase().replaceAll("_", " ");
-  item.append(createElement("time", at.toLocaleTimeString()), createElement("strong", type + version), linkTo(event.path));
+  item.append(createElement("time", clock(at)), badge(type, LEVELS[event.type]), linkTo(event.path), createElement("span", version, { class: "hint" }));
   item.hidden = !isWanted(item);
   $("log").prepend(item);
   $("log").children[LOG_MAX]?.remove();
-  $("quiet").hidden = true;
 }
 
 function isWanted({ dataset }) {

@@ -3,7 +3,7 @@
 import { get, list } from "./peer.js";
 import { linkTo } from "./route.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, button, createElement, describe, escapeInvisible, reporting } from "./text.js";
+import { $, badge, button, createElement, describe, escapeInvisible, reporting } from "./text.js";
 import { counted, duration, number, time } from "./units.js";
 
 const CLIENTS_MAX = 10_000;
@@ -27,7 +27,7 @@ function draw() {
     [address, protocol, ...identities, ...sessions].join(" ").toLowerCase().includes(filter));
   const rows = matching.slice(0, ROWS_MAX).map(client => row(COLUMNS, [
     client.address, client.protocol, time(client.since),
-    client.identities.map(identity => (identity === "super:" ? createElement("span", "operator", { class: "badge" }) : identity)),
+    client.identities.map(identity => (identity === "super:" ? badge("operator", "info") : identity)),
     client.sessions && withRest(client.sessions, client.sessionCount),
     client.watchCount && number(client.watchCount), number(client.requests),
     actions(button("Details", `Details of connection ${client.id}`, reporting("clients-error", () => details(client)))),

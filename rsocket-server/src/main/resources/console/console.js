@@ -2,42 +2,67 @@
 
 import * as changes from "./changes.js";
 import * as clients from "./clients.js";
+import * as create from "./create.js";
 import * as load from "./load.js";
 import * as overview from "./overview.js";
 import * as past from "./past.js";
-import { follow, get } from "./peer.js";
+import { get } from "./peer.js";
 import * as peers from "./peers.js";
 import * as quotas from "./quotas.js";
 import * as recipes from "./recipes.js";
 import * as route from "./route.js";
 import * as search from "./search.js";
 import { isSignedIn, signIn } from "./signin.js";
+import { subscribe } from "./stream.js";
 import { $, escapeInvisible } from "./text.js";
 import * as tree from "./tree.js";
 import * as undo from "./undo.js";
 import * as users from "./users.js";
 import * as znode from "./znode.js";
 
-const RETRY_MILLIS = 2000;
 const POLL_MILLIS = 3000;
 const POLLED = { overview, recipes, peers, clients, load, users, quotas };
 
-const otherTabs = new BroadcastChannel("fluxkeeper-streams");
 const polling = new Set(); // the views with a request in flight
 let view = null;
+let unsubscribe = null;
 
-const hasUnsavedWork = () => znode.hasUnsavedEdits() || users.holdsNewToken();
+const hasUnsavedWork = () => znode.hasUnsavedEdits() || create.hasDraft() || users.holdsNewToken();
 
 signIn().then(start);
 
-function start() {
-  $("views").hidden = false;
-  [tree, znode, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
+function start(token) {
+  $("sidebar").hidden = document.querySelector("main").hidden = false;
+  [overview, tree, znode, create, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
+  $("menu").addEventListener("click", () => showMenu($("menu").ariaExpanded !== "true"));
+  $("views").addEventListener("click", () => showMenu(false));
+  addEventListener("keydown", onKey);
   addEventListener("hashchange", navigate);
   addEventListener("beforeunload", event => isSignedIn() && hasUnsavedWork() && event.preventDefault());
   navigate();
   setInterval(() => poll(view), POLL_MILLIS);
+  const listen = () => (unsubscribe = subscribe(token, onChange));
+  addEventListener("pagehide", () => unsubscribe());
+  addEventListener("pageshow", event => event.persisted && listen());
   listen();
+}
+
+function showMenu(open) {
+  $("menu").ariaExpanded = open;
+}
+
+/** Escape closes the menu of a narrow window, and a slash moves to the view's search or filter field. */
+function onKey(event) {
+  if (event.key === "Escape" && $("menu").ariaExpanded === "true") {
+    showMenu(false);
+    $("menu").focus();
+  } else if (event.key === "/" && !event.target.closest("input, textarea, select, dialog, .editor")) {
+    const field = $(view).querySelector("[type=search], input.path");
+    if (field?.checkVisibility()) {
+      event.preventDefault();
+      field.focus();
+    }
+  }
 }
 
 /** Shows the peer's id and its warning, if any, such as an unprotected peer port. */
@@ -48,11 +73,18 @@ function showStatus({ peer, note }) {
 
 async function navigate() {
   const wanted = route.current();
-  const tabs = [...$("views").children];
-  view = tabs.some(tab => tab.dataset.view === wanted.view) ? wanted.view : "overview";
-  for (const tab of tabs) {
-    tab.setAttribute("aria-current", tab.dataset.view === view);
-    $(tab.dataset.view).hidden = tab.dataset.view !== view;
+  const links = [...$("views").querySelectorAll("a")];
+  const chosen = links.find(link => link.dataset.view === wanted.view) ?? links[0];
+  const previous = view;
+  view = chosen.dataset.view;
+  for (const link of links) {
+    link.ariaCurrent = link === chosen ? "page" : null;
+    $(link.dataset.view).hidden = link !== chosen;
+  }
+  document.title = chosen.textContent + " · Fluxkeeper";
+  if (view !== previous) {
+    scrollTo(0, 0);
+    $(view).querySelector("h1").focus({ preventScroll: true });
   }
   $("warning").hidden = view === "overview"; // the Overview already shows this warning in its list of problems
   $("poll-error").textContent = "";
@@ -71,12 +103,13 @@ async function navigate() {
   }
 }
 
+/** Every view polls the status, because the shared stream does not end when this window's token is revoked. */
 async function poll(name) {
-  if (document.hidden || !POLLED[name] || polling.has(name)) {
+  if (polling.has(name)) {
     return;
   }
   polling.add(name);
-  const failure = await Promise.all([get("status").then(showStatus), POLLED[name].refresh()])
+  const failure = await Promise.all([checkStatus(), !document.hidden && POLLED[name]?.refresh()])
     .then(() => "", error => error.message);
   polling.delete(name);
   if (name === view) {
@@ -84,47 +117,38 @@ async function poll(name) {
   }
 }
 
-function showConnection(state, message) {
-  $("link").dataset.state = state;
-  $("link").textContent = escapeInvisible(message);
-}
-
-/** Follows the change stream while the page is open. After a reconnect, all displayed data is reloaded. */
-async function listen() {
-  for (;;) {
-    const failure = await get("status").then(showStatus, error => error);
-    if (!failure?.isAccessDenied) {
-      await followChanges();
-    } else if (hasUnsavedWork()) {
-      showConnection("broken", "Your token is not valid any more. Copy what you need, then sign in again.");
-    } else {
+async function checkStatus() {
+  try {
+    showStatus(await get("status"));
+  } catch (error) {
+    if (!error.isAccessDenied) {
+      throw error;
+    }
+    unsubscribe();
+    showConnection("bad", "Signed out", "Your token is not valid any more. Copy what you need, then sign in again.");
+    if (!hasUnsavedWork()) {
       location.reload(); // the reloaded page asks for another token
     }
-    await new Promise(resolve => setTimeout(resolve, RETRY_MILLIS));
   }
 }
 
-/**
- * A browser opens only six connections to a peer for all its tabs, and each stream takes one. So a hidden tab gives up
- * its stream for another tab's, unless it was left recording in the Changes view.
- */
-async function followChanges() {
-  const stream = new AbortController();
-  otherTabs.onmessage = () => document.hidden && view !== "changes" && stream.abort();
-  otherTabs.postMessage("opening");
-  try {
-    await follow("changes", { path: "/" }, stream.signal, onChange);
-    showConnection("broken", "The change stream ended; reconnecting");
-  } catch (error) {
-    showConnection("broken", stream.signal.aborted ? "paused for another tab" : error.message + " Trying again");
-  }
-  if (stream.signal.aborted && document.hidden) {
-    await new Promise(resolve => document.addEventListener("visibilitychange", resolve, { once: true }));
-  }
+function showConnection(level, state, explanation) {
+  $("link").dataset.level = level;
+  $("link").textContent = state;
+  $("offline").textContent = escapeInvisible(explanation);
 }
 
+/** After a reconnect, all displayed data is reloaded. */
 function onChange(event) {
-  showConnection("live", "live");
+  if (event.type === "BROKEN") {
+    showConnection("bad", "Reconnecting", event.failure + " This page may be out of date until the console has reconnected.");
+    poll(view);
+    return;
+  }
+  if (event.type === "BEGIN") {
+    showConnection("good", "Live", "");
+    $("poll-error").textContent = "";
+  }
   // A znode that is created between RESET and EXACT may arrive only as PRESENT, so reload at both.
   if (["BEGIN", "RESET", "EXACT"].includes(event.type)) {
     tree.reload();

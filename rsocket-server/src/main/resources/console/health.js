@@ -18,7 +18,9 @@ const FAULTS = {
 };
 
 /** Whether the peer is running but withholds its status, because an operator token is valid only at its own peer. */
-export const isUnknown = peer => Boolean(peer.failure?.includes("access.required"));
+const isUnknown = peer => Boolean(peer.failure?.includes("access.required"));
+
+export const levelOf = peer => (peer.serving ? "good" : isUnknown(peer) ? "warning" : "bad");
 
 export function roleOf(peer) {
   if (peer.failure) {

@@ -1,23 +1,22 @@
 // The past values of the selected znode. Loading them scans the change log, so they are loaded only while the History
-// section is open.
+// tab is selected.
 
 import { get } from "./peer.js";
 import { openBeforeDeletion } from "./revert.js";
 import { openPast } from "./route.js";
-import { $, button, createElement, escapeInvisible, reporting } from "./text.js";
-import { pointBefore, time } from "./units.js";
+import { $, badge, button, createElement, escapeInvisible, escapeInvisibleInLines, reporting } from "./text.js";
+import { counted, pointBefore, time } from "./units.js";
 import { bytesOf, preview, saveAs } from "./value.js";
 
 const ITEMS_PER_CLICK = 20;
 const PREVIEW_CHARACTERS = 200;
-const TYPES = { CREATED: "created", DATA_CHANGED: "changed", DELETED: "deleted" };
+const TYPES = { CREATED: ["created", "good"], DATA_CHANGED: ["changed", "info"], DELETED: ["deleted", "bad"] };
 
 let view = null; // the selected path, the mzxid of its current value, and the zxid of the next page
 let onRestore = null;
 
 export function start(restore) {
   onRestore = restore;
-  $("history").addEventListener("toggle", reload);
   $("older").addEventListener("click", load);
 }
 
@@ -29,11 +28,11 @@ export function show(path, mzxid) {
   }
 }
 
-function reload() {
+export function reload() {
   view &&= { ...view, next: null }; // replacing the view object makes a running load() stop
   $("revisions").replaceChildren();
   $("history-error").textContent = "";
-  if (view && $("history").open) {
+  if (view && !$("history").hidden) {
     load();
   }
 }
@@ -66,8 +65,8 @@ async function load() {
 
 function revision(path, { zxid, type, stat, data }) {
   const item = createElement("li");
-  const details = stat ? `, version ${stat.version}, ${stat.dataLength} bytes, ${time(stat.mtime)}` : "";
-  item.append(createElement("span", `${zxid} ${TYPES[type]}${details}`, { class: "hint" }));
+  const details = stat ? `${time(stat.mtime)} · version ${stat.version} · ${counted(stat.dataLength, "byte")} · ` : "";
+  item.append(createElement("span", [badge(...TYPES[type]), ` ${details}zxid ${zxid}`], { class: "hint" }));
   const action = (text, label, run) => button(text, `${label} at zxid ${zxid}`, reporting("history-error", run));
   const actions = createElement("div", null, { class: "actions" });
   if (zxid === view.mzxid) {
@@ -84,7 +83,8 @@ function revision(path, { zxid, type, stat, data }) {
   item.append(actions);
   if (stat) {
     const text = preview(bytesOf(data));
-    item.append(createElement("code", text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text));
+    const start = escapeInvisibleInLines(text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text);
+    item.append(Object.assign(createElement("pre"), { textContent: start, hidden: text === "" }));
   }
   return item;
 }

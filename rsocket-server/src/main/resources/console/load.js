@@ -3,7 +3,7 @@
 import { get } from "./peer.js";
 import { linkTo } from "./route.js";
 import { fillTable, noteRow, row } from "./table.js";
-import { $, createElement, reporting } from "./text.js";
+import { $, badge, createElement, reporting } from "./text.js";
 import { counted, number, size } from "./units.js";
 
 const ROWS_MAX = 20;
@@ -70,7 +70,7 @@ function describeClient({ address, protocol, connections, connected }) {
   return [address, createElement("span", notes.filter(Boolean).join(", "), { class: "hint" })];
 }
 
-const describeIdentity = identity => (identity === "super:" ? createElement("span", "operator", { class: "badge" }) : identity);
+const describeIdentity = identity => (identity === "super:" ? badge("operator", "info") : identity);
 
 /** A row that sums up a subtree links to the subtree's root. */
 const describePath = path => (path.endsWith(BELOW) ? linkTo(path.slice(0, -BELOW.length) || "/", path) : linkTo(path));

@@ -1,9 +1,9 @@
 // The Overview: the ensemble's health, and graphs of the last minutes.
 
-import { chart } from "./chart.js";
-import { assess, isUnknown, roleOf } from "./health.js";
+import { MetricCard } from "./chart.js";
+import { assess, levelOf, roleOf } from "./health.js";
 import { get, metrics } from "./peer.js";
-import { $, createElement, update } from "./text.js";
+import { $, badge, createElement, icon, update } from "./text.js";
 import { counted, duration, number, size } from "./units.js";
 
 const rate = timer => (now, before) => 1000 * (now[timer].count - before[timer].count) / (now.time - before.time);
@@ -21,12 +21,19 @@ const GRAPHS = [
   ["Tree memory", now => now.treeBytes, size],
 ];
 
+let cards = [];
+
+export function start() {
+  cards = GRAPHS.map(([title, , format]) => new MetricCard($("graphs"), title, format));
+}
+
 export async function refresh() {
   try {
     const [peers, metric, samples] = await Promise.all([get("ensemble"), metrics(), get("samples")]);
     showHealth(assess(peers, metric), peers);
-    update($("graphs"), GRAPHS.map(([title, value, format]) =>
-      chart(title, samples.slice(1).map((now, index) => ({ time: now.time, value: value(now, samples[index]) })), format)));
+    const later = samples.slice(1);
+    GRAPHS.forEach(([, value], graph) =>
+      cards[graph].show(later.map(now => now.time), later.map((now, index) => value(now, samples[index]))));
   } catch (error) {
     showHealth({ level: "bad", verdict: "Health unknown", summary: "", problems: [error.message] }, []);
   }
@@ -34,10 +41,11 @@ export async function refresh() {
 
 function showHealth({ level, verdict, summary, problems }, peers) {
   $("health").dataset.level = level;
-  update($("verdict"), [createElement("strong", verdict), createElement("span", summary, { class: "hint" })]);
-  update($("problems"), problems.map(problem => createElement("li", problem)));
+  update($("verdict"), [icon(level), createElement("strong", verdict), createElement("span", summary, { class: "hint" })]);
+  update($("problems"), problems.map(problem => createElement("li", problem, { "class": "notice", "data-level": level })));
   update($("members"), peers.map(peer => createElement("li", [
-    createElement("strong", isUnknown(peer) ? "Unknown" : peer.failure ? "Unreachable" : `Peer ${peer.peer}, ${roleOf(peer)}`),
-    createElement("span", peer.address + (peer.failure ? "" : " · " + counted(peer.sessions, "session")), { class: "hint" }),
-  ], { "data-level": peer.serving ? "good" : isUnknown(peer) ? "warning" : "bad" })));
+    createElement("strong", peer.failure ? peer.address : `Peer ${peer.peer}`, { "class": "status", "data-level": levelOf(peer) }),
+    badge(roleOf(peer), roleOf(peer) === "following" ? null : levelOf(peer)),
+    createElement("span", peer.failure ? "" : `${peer.address} · ${counted(peer.sessions, "session")}`, { class: "hint" }),
+  ])));
 }

@@ -1,12 +1,12 @@
 // The Undo view: chooses a subtree and a point in its past, and purges the past. The URL holds both choices.
 
 import * as pastznodes from "./pastznodes.js";
-import { change, get } from "./peer.js";
+import { get } from "./peer.js";
+import * as purge from "./purge.js";
 import * as revert from "./revert.js";
 import { absolute, linkTo, openPast } from "./route.js";
-import { $, confirmDialog, createElement, escapeInvisible, reporting } from "./text.js";
+import { $, createElement, escapeInvisible, reporting } from "./text.js";
 import * as timeline from "./timeline.js";
-import * as undo from "./undo.js";
 import { describePoint, duration, pointBefore, time } from "./units.js";
 
 /** In place of a point, the URL may have the zxids of a deletion. */
@@ -29,7 +29,7 @@ export function start() {
   quickChoices().forEach(choice => choice.addEventListener("click", () => choose(new Date(timeAgo(choice)).toISOString())));
   $("earliest").addEventListener("click", reporting("past-error", async () =>
     choose((await get("past", { path: typedPath() })).reach.zxid)));
-  $("purge").addEventListener("click", reporting("purge-error", purge));
+  purge.start(() => openPast(shown.path));
   revert.start(() => show(shown.path, shown.at));
 }
 
@@ -37,7 +37,7 @@ export function start() {
 export async function show(path, at) {
   const wanted = shown = path === undefined ? { ...shown } : { path, at };
   $("past-path").value = wanted.path;
-  $("past-error").textContent = $("purge-error").textContent = "";
+  $("past-error").textContent = "";
   $("past-reach").textContent = "Loading …";
   $("past-point").hidden = true;
   revert.clear();
@@ -73,7 +73,6 @@ export function retry() {
 
 function showReach() {
   quickChoices().forEach(choice => (choice.disabled = reach !== null && timeAgo(choice) < reach.timeMillis));
-  $("purge").disabled = reach === null;
   $("past-reach").replaceChildren(reach === null ? "" : createElement("span", [
     "The past of ", linkTo(shown.path), ` reaches back to ${time(reach.timeMillis)} (zxid ${reach.zxid}).`,
     reach.limitedBy === null ? "" : ` Older versions at or below ${reach.limitedBy} were dropped or purged.`,
@@ -99,18 +98,5 @@ async function showPoint(wanted) {
     $("past-point").hidden = false;
     pastznodes.show(path, at, root);
     revert.show(deletion ? { path, deletion } : { path, at }, action);
-  }
-}
-
-async function purge() {
-  const { path } = shown;
-  const question = `Erase the past of ${path} and of everything below it? Its earlier values and deleted znodes can then never be read`
-    + " or restored. Current values stay, so replace a leaked secret first. This also empties the change log: the History of every"
-    + " znode starts anew, and watches that lag behind are reset. Existing backups are not changed. Its ancestors can then no"
-    + " longer be reverted to an earlier point, so finish any revert first.";
-  if (await confirmDialog(question, "Purge")) {
-    await change("DELETE", "past", { path });
-    undo.dismiss();
-    openPast(path);
   }
 }

@@ -1,6 +1,6 @@
 // The Peers view: each peer's figures, and the ensemble's settings.
 
-import { roleOf } from "./health.js";
+import { levelOf, roleOf } from "./health.js";
 import { get, metrics } from "./peer.js";
 import { fillTable, noteRow, row } from "./table.js";
 import { $, createElement, describe } from "./text.js";
@@ -37,7 +37,7 @@ function withUnit([name, value]) {
 function rows(peer, disk) {
   const known = (value, format = number) => (typeof value === "number" ? format(value) : null);
   const figures = row(COLUMNS, [
-    peer.peer, peer.address, roleOf(peer), known(peer.lag),
+    peer.peer, peer.address, createElement("span", roleOf(peer), { "class": "status", "data-level": levelOf(peer) }), known(peer.lag),
     known(disk.freeBytes, size), known(disk.appendMicros, micros => duration(micros / 1000)),
     known(peer.znodes), known(peer.sessions), known(peer.connections), peer.version,
   ]);

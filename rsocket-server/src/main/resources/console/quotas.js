@@ -1,9 +1,10 @@
 // The Quotas view: each quota's usage against its limits.
 
+import { confirmDialog } from "./dialog.js";
 import { change, list } from "./peer.js";
 import { linkTo } from "./route.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, button, confirmDialog, createElement, dangerButton, reporting } from "./text.js";
+import { $, button, createElement, dangerButton, reporting, submitAndClear } from "./text.js";
 import { number, size } from "./units.js";
 
 const QUOTAS_MAX = 1000;
@@ -25,7 +26,7 @@ export async function refresh() {
     actions(
       button("Edit", `Edit the quota of ${path}`, () => edit(path)),
       dangerButton("Remove …", `Remove the quota of ${path}`, reporting("quotas-error", () => remove(path)))),
-  ])), "There are no quotas.");
+  ])), "There are no quotas. Set one below to keep an application from filling the ensemble.");
   $("more-quotas").textContent = more ? `Showing the first ${number(items.length)} quotas.` : "";
 }
 
@@ -51,8 +52,8 @@ function edit(path) {
 }
 
 async function save() {
-  await change("PUT", "quotas", Object.fromEntries([...new FormData($("set-quota"))].filter(([, value]) => value !== "")));
-  $("set-quota").reset();
+  await submitAndClear($("set-quota"), fields =>
+    change("PUT", "quotas", Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ""))));
   await refresh();
 }
 

@@ -3,7 +3,7 @@
 import { get } from "./peer.js";
 import { absolute, current, linkTo, locationOf } from "./route.js";
 import { fillTable, row } from "./table.js";
-import { $, createElement, escapeInvisible, update } from "./text.js";
+import { $, badge, createElement, emptyState, escapeInvisible, update } from "./text.js";
 import { counted, duration, number } from "./units.js";
 
 const COLUMNS = ["State", "For", "Name", "Host", "Session", "Detail"];
@@ -62,12 +62,13 @@ function clear(status) {
 function draw(path, { items, complete, stoppedBy, now }) {
   const troubled = items.filter(recipe => recipe.problems.length > 0).length;
   $("recipe-count").textContent = escapeInvisible(items.length === 0
-    ? `Found no locks, elections, groups, services, queues or runs in ${path}.`
+    ? ""
     : `${counted(items.length, "recipe")} in ${path}${troubled > 0 ? `, ${number(troubled)} with problems` : ""}.`);
   $("recipes-cut").textContent = complete
     ? ""
     : `The list is incomplete: the search stopped after ${counted(items.length, "recipe")}, ${LIMITS[stoppedBy]}. Choose a smaller subtree.`;
-  update($("recipe-list"), items.map(recipe => card(recipe, now)));
+  const none = emptyState("recipes", `Found no locks, elections, groups, services, queues or runs in ${path}.`);
+  update($("recipe-list"), items.length === 0 ? [createElement("li", none, { class: "card" })] : items.map(recipe => card(recipe, now)));
 }
 
 /** Ages are measured with the peer's clock, because the browser's may be wrong. */
@@ -78,7 +79,7 @@ function age(since, now) {
 
 function card({ kind, path, summary, counts, oldest, problems, participants, more }, now) {
   const parts = [
-    createElement("div", [createElement("h2", linkTo(path)), createElement("span", kind, { class: "badge" })], { class: "title" }),
+    createElement("div", [createElement("h2", linkTo(path)), badge(kind, "info")], { class: "title" }),
     createElement("p", summary + (oldest === null ? "" : `; the oldest element is ${age(oldest, now)} old`)),
   ];
   if (kind === "run" && counts.done !== undefined) {
@@ -91,7 +92,7 @@ function card({ kind, path, summary, counts, oldest, problems, participants, mor
     fillTable(table, COLUMNS, participants.map(each => row(COLUMNS, [
       each.state, age(each.since, now), each.name || null, host(each), each.session, each.detail || null,
     ])));
-    parts.push(table);
+    parts.push(createElement("div", table, { class: "wide" }));
   }
   if (more > 0) {
     parts.push(createElement("p", `And ${number(more)} more.`, { class: "hint" }));

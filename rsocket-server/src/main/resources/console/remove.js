@@ -1,7 +1,8 @@
 // Deletes a znode with its subtree, after the user has confirmed the number of znodes, and offers to undo that.
 
+import { confirmDialog } from "./dialog.js";
 import { change, get, ifUnchanged } from "./peer.js";
-import { $, confirmDialog, escapeInvisible } from "./text.js";
+import { $, escapeInvisible } from "./text.js";
 import * as undo from "./undo.js";
 import { counted, number, pointBefore } from "./units.js";
 

@@ -1,8 +1,9 @@
 // Previews the revert of a subtree and applies it, and finds the point from which a deleted subtree can be restored.
 
+import { confirmDialog } from "./dialog.js";
 import { get, NOT_FOUND } from "./peer.js";
 import { absolute, openPast, parentOf } from "./route.js";
-import { $, confirmDialog, createElement, escapeInvisible, reporting } from "./text.js";
+import { $, createElement, escapeInvisible, reporting } from "./text.js";
 import * as timeline from "./timeline.js";
 import * as undo from "./undo.js";
 import { counted, number } from "./units.js";

@@ -6,7 +6,7 @@ import { $, escapeInvisible } from "./text.js";
 
 let token = null; // a token that the peer has accepted
 
-/** Resolves once the operator is signed in: after a reload with the previous page's token, and otherwise by the form. */
+/** Resolves to the operator's token: after a reload that of the previous page, and otherwise the one from the form. */
 export async function signIn() {
   token = removeStoredToken();
   addEventListener("pagehide", () => token !== null && storeToken(token));
@@ -17,8 +17,8 @@ export async function signIn() {
   }
   token ??= await askForToken();
   $("who").textContent = escapeInvisible("Signed in as " + (token.includes(":") ? token.split(":")[0] : "this peer's operator"));
-  $("leave").hidden = false;
   $("leave").addEventListener("click", signOut);
+  return token;
 }
 
 export const isSignedIn = () => token !== null;

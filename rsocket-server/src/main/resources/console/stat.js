@@ -13,6 +13,7 @@ const LIFETIMES = {
 export function show(znode) {
   const { stat, type, ttlMillis } = znode;
   $("type").textContent = type === "ttl" ? "TTL " + duration(ttlMillis) : type;
+  $("modified").textContent = "changed " + time(stat.mtime);
   describe($("stat"), {
     "Lifetime": LIFETIMES[type](znode),
     "Created": `${time(stat.ctime)}, at zxid ${stat.czxid}`,

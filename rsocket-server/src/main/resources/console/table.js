@@ -1,10 +1,11 @@
 // Tables that become lists on narrow screens.
 
-import { createElement, entries, update } from "./text.js";
+import { createElement, emptyState, entries, update } from "./text.js";
 
+/** An empty table shows the icon of its view, with the text `whenEmpty`. */
 export function fillTable(table, names, rows, whenEmpty) {
   const head = createElement("tr", names.map(name => createElement("th", name)));
-  update(table, rows.length === 0 ? [noteRow(names, whenEmpty)] : [head, ...rows]);
+  update(table, rows.length === 0 ? [noteRow(names, emptyState(table.closest(".view").id, whenEmpty))] : [head, ...rows]);
 }
 
 /**

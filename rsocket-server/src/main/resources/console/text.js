@@ -74,6 +74,21 @@ export function button(text, label, action) {
   return element;
 }
 
+/** Creates one of the icons that console.html defines. */
+export function icon(name) {
+  const [svg, use] = ["svg", "use"].map(tag => document.createElementNS("http://www.w3.org/2000/svg", tag));
+  use.setAttribute("href", "#icon-" + name);
+  svg.setAttribute("class", "icon");
+  svg.setAttribute("aria-hidden", true);
+  svg.append(use);
+  return svg;
+}
+
+/** `level` selects the colour: good, info, warning or bad. */
+export const badge = (text, level) => createElement("span", text, { class: "badge", ...level && { "data-level": level } });
+
+export const emptyState = (iconName, text) => createElement("div", [icon(iconName), createElement("p", text)], { class: "empty" });
+
 /** Like button(), for an action that deletes something. */
 export const dangerButton = (text, label, action) => Object.assign(button(text, label, action), { className: "danger" });
 
@@ -84,7 +99,7 @@ export function update(parent, children) {
     const old = parent.children[index];
     if (!old) {
       parent.append(child);
-    } else if (child.matches("tr, table, li.card") && old.cloneNode().isEqualNode(child.cloneNode())) {
+    } else if (child.matches("tr, table, .wide, li.card") && old.cloneNode().isEqualNode(child.cloneNode())) {
       update(old, [...child.children]);
     } else if (!old.isEqualNode(child)) {
       old.replaceWith(child);
@@ -103,30 +118,12 @@ export const reporting = (id, action) => async event => {
   }
 };
 
-/**
- * Shows a confirmation dialog, and resolves to true if the user confirms. The optional `content` is a text or form
- * field to show with the question. The button is red, unless the action deletes and overwrites nothing.
- */
-export function confirmDialog(question, confirmLabel, content, { destructive = true } = {}) {
-  const dialog = $("question");
-  const isText = typeof content === "string";
-  $("question-text").textContent = escapeInvisible(question);
-  $("agree").textContent = confirmLabel;
-  $("agree").classList.toggle("danger", destructive);
-  $("shown").hidden = !isText;
-  $("shown").textContent = isText ? escapeInvisibleInLines(content) : "";
-  $("field").replaceChildren(content instanceof Node ? content : "");
-  $("cancel").onclick = () => dialog.close("no");
-  dialog.returnValue = "no";
-  dialog.showModal();
-  return new Promise(resolve =>
-    dialog.addEventListener("close", () => resolve(dialog.returnValue === "yes"), { once: true }));
-}
-
-/** Asks for one line of text, and resolves to null if the user cancels. */
-export async function promptDialog(question, confirmLabel, attributes) {
-  const field = createElement("input", null, { required: "", autofocus: "", "aria-labelledby": "question-text", ...attributes });
-  const confirmed = await confirmDialog(question, confirmLabel, field, { destructive: false });
-  field.remove();
-  return confirmed ? field.value : null;
+/** Sends a form's fields, and then clears the form unless the user has typed more in the meantime. */
+export async function submitAndClear(form, send) {
+  const fields = () => Object.fromEntries(new FormData(form));
+  const sent = fields();
+  await send(sent);
+  if (JSON.stringify(fields()) === JSON.stringify(sent)) {
+    form.reset();
+  }
 }

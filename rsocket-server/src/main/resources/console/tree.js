@@ -3,7 +3,7 @@
 
 import { get, list, NOT_FOUND } from "./peer.js";
 import { childOf, openZnode, parentOf } from "./route.js";
-import { $, button, createElement } from "./text.js";
+import { $, button, createElement, icon } from "./text.js";
 import { counted, number } from "./units.js";
 
 const PAGE = 100;
@@ -55,7 +55,7 @@ export async function reveal(path) {
 function add(path, name) {
   const branch = {
     path,
-    toggle: createElement("button", "▸", { type: "button", "aria-expanded": "false", "aria-label": "Children", tabindex: "-1" }),
+    toggle: createElement("button", icon("chevron"), { type: "button", "aria-expanded": "false", "aria-label": "Children", tabindex: "-1" }),
     name: createElement("button", name, { type: "button", "aria-current": path === chosen }),
     count: createElement("span", null, { class: "count", title: "Children" }),
     filter: createElement("input", null, { type: "search", placeholder: "Filter children", "aria-label": "Filter children" }),

@@ -49,7 +49,7 @@ export function offer(message, path, before, last, deletion) {
   $("undo-error").textContent = "";
   $("done").hidden = false;
   $("undo-change").hidden = path === undefined;
-  $("undo-change").focus();
+  $(path === undefined ? "dismiss" : "undo-change").focus();
 }
 
 export function dismiss() {

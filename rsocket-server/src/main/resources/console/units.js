@@ -7,7 +7,14 @@ export const number = value => value.toLocaleString("en", { maximumFractionDigit
 export const counted = (count, one, many = one + "s") => `${number(count)} ${count === 1 ? one : many}`;
 export const size = bytes => scaled(bytes, SIZES);
 export const duration = millis => scaled(millis, DURATIONS);
-export const time = millis => new Date(millis).toLocaleString();
+export const clock = millis => new Date(millis).toLocaleTimeString([], { hourCycle: "h23" });
+
+/** Formats a date with its time of day. The year is shown only if it is not the current one. */
+export function time(millis) {
+  const date = new Date(millis);
+  const year = date.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
+  return `${date.toLocaleDateString([], { year, month: "short", day: "numeric" })}, ${clock(millis)}`;
+}
 
 const ZXID = /^(\d+):(\d+)$/;
 

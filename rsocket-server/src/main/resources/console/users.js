@@ -1,8 +1,9 @@
 // The Users view. It lists the users, their tokens, and each user's connections, watches and requests on this peer.
 
+import { confirmDialog, promptDialog } from "./dialog.js";
 import { change, list } from "./peer.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, button, confirmDialog, createElement, dangerButton, escapeInvisible, promptDialog, reporting } from "./text.js";
+import { $, badge, button, createElement, dangerButton, escapeInvisible, reporting, submitAndClear } from "./text.js";
 import { number } from "./units.js";
 
 const USERS_MAX = 1000;
@@ -25,7 +26,7 @@ export async function refresh() {
   const rows = users.items.map(user =>
     userRow(user, clients.items.filter(client => client.identities.includes("user:" + user.name))));
   isFirst = rows.length === 0;
-  fillTable($("user-table"), COLUMNS, rows, "There are no users.");
+  fillTable($("user-table"), COLUMNS, rows, "There are no users. Add one below, and name it in an ACL as user:NAME.");
   $("more-users").textContent = users.more ? `Showing the first ${number(rows.length)} users.` : "";
 }
 
@@ -33,7 +34,7 @@ function userRow({ name, password, tokens, operator }, clients) {
   const total = field => number(clients.reduce((sum, client) => sum + (client[field] ?? 0), 0));
   const token = program => [program, " ", dangerButton("Revoke", `Revoke ${program} of ${name}`, changing(() => revoke(name, program)))];
   return row(COLUMNS, [
-    createElement("span", [name, " ", operator ? createElement("span", "operator", { class: "badge" }) : ""]),
+    createElement("span", [name, " ", operator ? badge("operator", "info") : ""]),
     password ? "set" : "none", tokens.map(token), number(clients.length), total("watchCount"), total("requests"),
     actions(
       button("Password …", `Set the password of ${name}`, changing(() => setPassword(name))),
@@ -48,8 +49,7 @@ const pageOf = name => "users/" + encodeURIComponent(name);
 async function add() {
   const warning = "After you add the first user, only operators may change settings, change the ensemble's members, or list clients.";
   if (!isFirst || await confirmDialog(warning, "Add user", null, { destructive: false })) {
-    await change("POST", pageOf($("user-name").value), {}, $("user-password").value);
-    $("add-user").reset();
+    await submitAndClear($("add-user"), ({ name, password }) => change("POST", pageOf(name), {}, password));
   }
 }
 

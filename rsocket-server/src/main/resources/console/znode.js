@@ -2,27 +2,30 @@
 // and decides.
 
 import * as acl from "./acl.js";
+import * as create from "./create.js";
+import { confirmDialog } from "./dialog.js";
 import { Editor } from "./editor.js";
 import * as history from "./history.js";
 import * as holders from "./holders.js";
 import { change, CONFLICT, ifUnchanged, NOT_FOUND } from "./peer.js";
 import { remove } from "./remove.js";
 import { openBeforeDeletion } from "./revert.js";
-import { childOf, linkTo, openZnode, parentOf, pastLocationOf } from "./route.js";
+import { linkTo, openZnode, parentOf, pastLocationOf } from "./route.js";
 import * as stat from "./stat.js";
-import { $, confirmDialog, createElement, escapeInvisible, escapeInvisibleInLines, formatJson, isPlain, reporting, update } from "./text.js";
+import { startTabs } from "./tabs.js";
+import { $, createElement, escapeInvisible, escapeInvisibleInLines, formatJson, isPlain, reporting, update } from "./text.js";
 import { counted, number, size } from "./units.js";
 import { decode, download, HEX_BYTES_MAX, hexDump, isJsonDocument, jsonError, load, preview, WRITE_BYTES_MAX } from "./value.js";
 
 const RELOAD_DELAY_MILLIS = 300;
 
-const editor = new Editor("value", "Value", 10);
-const childEditor = new Editor("child-value", "Value of the new child", 3);
+const editor = new Editor("value", "Value", 14);
 
 let timer = null;
 let selectedPath = null; // the path that the user selected; its znode may still be loading
 let displayedPath = null; // the selected path if its znode has been displayed, otherwise null
 let loaded = null; // the znode as last read, or null
+let saving = false;
 
 export function start() {
   $("edit").addEventListener("submit", reporting("error", save));
@@ -32,8 +35,9 @@ export function start() {
   $("file").addEventListener("change", reporting("error", upload));
   $("undo").addEventListener("click", undo);
   editor.onChange(updateButtons);
-  $("create").addEventListener("submit", reporting("create-error", create));
+  $("new").addEventListener("click", () => create.open(loaded.path));
   $("restore-deleted").addEventListener("click", reporting("restore-error", () => openBeforeDeletion(selectedPath)));
+  startTabs($("tabs"), history.reload);
   acl.start(reload);
   history.start(restore);
 }
@@ -42,7 +46,7 @@ export const selected = () => selectedPath;
 
 const isEdited = () => loaded !== null && loaded.text !== null && editor.text !== forField(loaded.text);
 
-export const hasUnsavedEdits = () => isEdited() || acl.isEdited() || childEditor.text !== "";
+export const hasUnsavedEdits = () => isEdited() || acl.isEdited();
 
 /** Normalizes line endings as the editor does. */
 const forField = text => text.replace(/\r\n?/g, "\n");
@@ -67,8 +71,14 @@ export async function show(path) {
   displayedPath = null;
   $("error").textContent = "";
   $("restore-error").textContent = "";
+  setLoading(true);
   await read(path);
   return true;
+}
+
+/** Until the selected znode arrives, the panel shows the previous one, so none of its buttons may work. */
+function setLoading(loading) {
+  $("znode").inert = $("znode").ariaBusy = loading;
 }
 
 /** Loads and shows the znode, unless another one is selected before the response arrives. */
@@ -89,8 +99,7 @@ function empty(path, reason) {
   loaded = null;
   acl.discard();
   showPath(path);
-  $("type").textContent = "";
-  $("content").hidden = true;
+  $("znode").dataset.state = "missing";
   $("gone").hidden = false;
   showNotice(reason);
   history.show(path, null);
@@ -99,6 +108,7 @@ function empty(path, reason) {
 /** Shows the path as breadcrumbs, in which each segment links to its znode. */
 function showPath(path) {
   const names = path.split("/");
+  setLoading(false);
   $("to-past").href = pastLocationOf(path);
   update($("path"), path === "/" ? [linkTo(path)] : names.slice(1).map((name, index) =>
     createElement("span", ["/", linkTo(names.slice(0, index + 2).join("/"), name)])));
@@ -137,8 +147,8 @@ async function reload() {
   const isStillShown = () => loaded === before && selectedPath === path;
   try {
     const now = await load(path, loaded);
-    if (!isStillShown()) {
-      scheduleReload(); // the displayed znode changed during the request, so discard this result
+    if (!isStillShown() || saving) {
+      scheduleReload(); // this result may be older than the displayed znode, or report this window's own write
     } else if (!isEdited() || loaded.path !== path) {
       fill(now);
     } else {
@@ -179,18 +189,22 @@ function fill(znode) {
   loaded = znode;
   displayedPath = znode.path;
   showNotice("");
-  $("content").hidden = false;
+  $("znode").dataset.state = "exists";
   $("gone").hidden = true;
   showPath(znode.path);
-  $("version").textContent = `version ${znode.stat.version}, ${counted(znode.stat.dataLength, "byte")}`;
   editor.show(znode.path, forField(znode.text ?? hexDump(znode.bytes)), {
     readOnly: znode.text === null || !znode.whole || hasMixedLineEnds(znode.text),
     wrap: znode.text !== null,
   });
+  describeValue(znode);
+  showDetails(znode);
+}
+
+function describeValue(znode) {
+  $("version").textContent = `version ${znode.stat.version}, ${counted(znode.stat.dataLength, "byte")}`;
   $("value-hint").textContent = hint(znode);
   updateButtons();
   showJson(znode.text);
-  showDetails(znode);
   history.show(znode.path, znode.stat.mzxid);
 }
 
@@ -211,7 +225,7 @@ function hint(znode) {
 }
 
 function updateButtons() {
-  $("save").disabled = $("undo").disabled = !isEdited();
+  $("save").disabled = $("undo").disabled = saving || !isEdited();
 }
 
 function showJson(text) {
@@ -231,7 +245,7 @@ async function save() {
   const known = loaded;
   const text = fromField(editor.text, known.text);
   if (await mayReplace(known, text)) {
-    await write(known, text);
+    await write(known, new TextEncoder().encode(text));
   }
 }
 
@@ -251,16 +265,15 @@ async function upload() {
   }
   if (await confirmDialog(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?`, "Replace")
     && await mayReplace(known, await file.text())) {
-    await write(known, file);
+    await write(known, new Uint8Array(await file.arrayBuffer()));
   }
 }
 
-async function write(znode, value) {
+async function write(znode, bytes) {
   const { path } = znode;
   for (let known = znode; ;) {
     try {
-      await change("PUT", "znode", ifUnchanged(known), value);
-      break;
+      return await put(known, bytes);
     } catch (error) {
       if (error.status !== CONFLICT) {
         throw error;
@@ -272,15 +285,37 @@ async function write(znode, value) {
     }
     known = now;
   }
-  await read(path);
+}
+
+/** Writes a value. Text that is typed during the request stays in the editor, as an edit of the written version. */
+async function put(known, bytes) {
+  const typed = editor.text;
+  saving = true;
+  updateButtons();
+  try {
+    const { stat: written } = await change("PUT", "znode", ifUnchanged(known), bytes);
+    const saved = { ...known, stat: written, bytes, whole: true, text: decode(bytes, true) };
+    if (displayedPath !== known.path) {
+      return;
+    }
+    if (editor.text === typed) {
+      fill(saved);
+    } else if (saved.text !== null) {
+      loaded = saved;
+      describeValue(saved);
+    }
+    scheduleReload();
+  } finally {
+    saving = false;
+    updateButtons();
+  }
 }
 
 async function restore(path, zxid) {
   const known = loaded;
   const value = await history.valueAt(path, zxid);
   if (await confirmDialog(`Set ${path} to this value?`, "Restore", preview(value)) && await mayReplace(known, decode(value, true) ?? "")) {
-    await change("PUT", "znode", ifUnchanged(known), value);
-    await read(path);
+    await put(known, value);
   }
 }
 
@@ -290,12 +325,4 @@ async function removeShown() {
     empty(path, "This znode has been deleted.");
     openZnode(parentOf(path));
   }
-}
-
-async function create() {
-  const path = childOf(loaded.path, $("child").value);
-  await change("POST", "znode", { path }, childEditor.text);
-  $("create").reset();
-  childEditor.show("", "");
-  openZnode(path);
 }

@@ -34,16 +34,21 @@ public final class ConsolePage implements AdminEndpoint {
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
 
-    /** The files of the Ace editor, which the POM copies from its WebJar. */
-    private static final List<String> EDITOR = List.of(
-            "ace.css",
-            "ace.js",
-            "ext-searchbox.js",
-            "mode-json.js",
-            "mode-properties.js",
-            "mode-xml.js",
-            "mode-yaml.js",
-            "worker-json.js");
+    /** The files of the editor, the charts and the diffs, which the POM copies from their WebJars. */
+    private static final List<String> LIBRARIES = List.of(
+            "ace/ace.css",
+            "ace/ace.js",
+            "ace/ext-searchbox.js",
+            "ace/mode-json.js",
+            "ace/mode-properties.js",
+            "ace/mode-xml.js",
+            "ace/mode-yaml.js",
+            "ace/worker-json.js",
+            "diff/diff.min.js",
+            "uplot/uPlot.iife.min.js",
+            "uplot/uPlot.min.css");
+
+    private static final List<String> STYLES = List.of("console", "views");
 
     private static final List<String> MODULES = List.of(
             "acl",
@@ -51,6 +56,8 @@ public final class ConsolePage implements AdminEndpoint {
             "chart",
             "clients",
             "console",
+            "create",
+            "dialog",
             "editor",
             "health",
             "history",
@@ -59,9 +66,9 @@ public final class ConsolePage implements AdminEndpoint {
             "overview",
             "past",
             "pastznodes",
-            "timeline",
             "peer",
             "peers",
+            "purge",
             "quotas",
             "recipes",
             "reload",
@@ -71,8 +78,12 @@ public final class ConsolePage implements AdminEndpoint {
             "search",
             "signin",
             "stat",
+            "stream",
+            "stream-worker",
             "table",
+            "tabs",
             "text",
+            "timeline",
             "tree",
             "undo",
             "units",
@@ -94,9 +105,9 @@ public final class ConsolePage implements AdminEndpoint {
     public static Map<String, AdminEndpoint> all() {
         Map<String, AdminEndpoint> pages = new TreeMap<>();
         pages.put("/console", new ConsolePage("console.html"));
-        pages.put(FILES + "console.css", new ConsolePage("console.css"));
+        STYLES.forEach(name -> pages.put(FILES + name + ".css", new ConsolePage(name + ".css")));
         MODULES.forEach(name -> pages.put(FILES + name + ".js", new ConsolePage(name + ".js")));
-        EDITOR.forEach(name -> pages.put(FILES + "ace/" + name, new ConsolePage("ace/" + name)));
+        LIBRARIES.forEach(name -> pages.put(FILES + name, new ConsolePage(name)));
         return pages;
     }
 

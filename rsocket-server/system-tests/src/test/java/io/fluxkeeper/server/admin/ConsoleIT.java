@@ -174,15 +174,41 @@ class ConsoleIT {
     private static void signInAsAnna() throws IOException, InterruptedException {
         browser.type("#token", "anna:" + annasToken + ENTER);
         browser.awaitText("#who", "Signed in as anna");
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
     }
 
     @BeforeEach
     void showTree() throws IOException, InterruptedException {
         view("znodes");
+        awaitElement("#znode[data-state]:not([inert])");
+        tab("content");
+        if (!browser.text("#done").isEmpty()) {
+            browser.click("#dismiss");
+        }
+    }
+
+    private static void tab(String panel) throws IOException, InterruptedException {
+        browser.click("[role=tab][aria-controls=" + panel + "]");
+    }
+
+    /** Lets the matching requests reach the peer, but holds their responses back until {@link #releaseResponses}. */
+    private static void holdResponses(String method, String urlStart) throws IOException, InterruptedException {
+        browser.run("""
+                const [method, start] = arguments, send = fetch;
+                const held = new Promise(resolve => window.release = () => { window.fetch = send; resolve(); });
+                window.fetch = (url, options) => options.method === method && url.startsWith(start)
+                  ? send(url, options).then(response => held.then(() => response)) : send(url, options);
+                """, method, urlStart);
+    }
+
+    private static void releaseResponses() throws IOException, InterruptedException {
+        browser.run("release()");
     }
 
     private static void view(String name) throws IOException, InterruptedException {
+        if (browser.text("#views").isEmpty()) {
+            browser.click("#menu");
+        }
         browser.click("[data-view=" + name + "]");
         await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
@@ -234,7 +260,7 @@ class ConsoleIT {
         browser.click("#search button");
         browser.awaitText("#found", path);
         browser.click("#found li > *");
-        browser.awaitText("#path", path);
+        browser.awaitText("#znode:not([inert]) #path", path);
     }
 
     private static void unfold(String details) throws IOException, InterruptedException {
@@ -311,7 +337,7 @@ class ConsoleIT {
         signOut();
         browser.type(
                 "#token", "anna:" + command("users", "token", "anna", "laptop").strip() + ENTER);
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         view("users");
         press("Revoke laptop of anna");
         confirm("Revoke the token laptop");
@@ -325,18 +351,18 @@ class ConsoleIT {
         signOut();
         browser.type(
                 "#token", "anna:" + command("users", "token", "anna", "desk").strip() + ENTER);
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         view("users");
         press("New token for anna");
         browser.press("desk" + ENTER);
 
-        browser.awaitText("#link", "not valid any more");
+        browser.awaitText("#offline", "not valid any more");
         browser.awaitText("#issued", "earlier token");
         String issued = browser.text("#issued-token");
         browser.click("#hide-token");
         browser.awaitText("#sign-in-error", "not valid any more");
         browser.type("#token", issued + ENTER);
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
     }
 
     @Test
@@ -353,25 +379,156 @@ class ConsoleIT {
     }
 
     @Test
-    void aHiddenTabLeavesItsConnectionToAnotherTabAndCatchesUpLater() throws Exception {
-        set("/tabs", "old");
-        choose("/tabs");
-        browser.run("Object.defineProperty(document, 'hidden', { value: true, configurable: true });"
-                + "new BroadcastChannel('fluxkeeper-streams').postMessage('opening')");
-        browser.awaitText("#link", "paused");
-        set("/tabs", "new");
+    void eightVisibleWindowsAreAllLiveAndCanStillSendRequests() throws Exception {
+        set("/screens", "old");
+        choose("/screens");
+        String ready = "return others.filter(other => other.document.querySelector('#sign-in:not([hidden])')).length";
+        String showing = """
+                return others.filter(other => !other.document.hidden
+                  && other.document.getElementById('link').textContent === 'Live'
+                  && other.document.getElementById('version').textContent.startsWith(arguments[0])).length""";
+        browser.run(
+                "window.others = [...Array(7)].map(() => open(location.href, '_blank', 'popup,width=400,height=300'))");
+        try {
+            await().atMost(SOON).until(() -> browser.run(ready).asInt() == 7);
+            browser.run("""
+                    others.forEach(other => {
+                      other.document.getElementById('token').value = arguments[0];
+                      other.document.getElementById('sign-in').requestSubmit();
+                    })""", "anna:" + annasToken);
+            await().atMost(SOON).until(() -> browser.run(showing, "version 1").asInt() == 7);
 
-        browser.run("delete document.hidden; document.dispatchEvent(new Event('visibilitychange'))");
+            edit("#value", "new");
+            browser.click("#save");
 
-        awaitTyped("new");
-        browser.awaitText("#link", "live");
+            await().atMost(SOON).until(() -> browser.run(showing, "version 2").asInt() == 7);
+        } finally {
+            browser.run("others.forEach(other => other.close())");
+        }
+        set("/screens", "after they have closed");
+        awaitTyped("after they have closed");
+    }
+
+    @Test
+    void whatIsTypedDuringASaveIsKept() throws Exception {
+        set("/slow", "old");
+        choose("/slow");
+        edit("#value", "first");
+        holdResponses("PUT", "znode");
+        browser.click("#save");
+        await().atMost(SOON).until(() -> value("/slow").equals("first"));
+        edit("#value", "first and second");
+        releaseResponses();
+        browser.awaitText("#version", "version 2");
+        assertThat(typed()).isEqualTo("first and second");
+        browser.click("#save");
+        browser.awaitText("#version", "version 3");
+        assertThat(value("/slow")).isEqualTo("first and second");
+
+        tab("access");
+        browser.click("#acl [value=d]");
+        holdResponses("PUT", "acl");
+        browser.click("#acl-save");
+        browser.click("#acl [value=w]");
+        releaseResponses();
+        browser.awaitText("#acl-summary", "world:anyone:crwa");
+        browser.click("#acl-save");
+        browser.awaitText("#acl-summary", "world:anyone:cra");
+
+        browser.click("#new");
+        holdResponses("POST", "znode");
+        browser.type("#child", "one" + ENTER);
+        edit("#child-value", "for the next child");
+        releaseResponses();
+        browser.awaitText("#create-note", "Created /slow/one");
+        browser.awaitText("#child-value", "for the next child");
+        browser.click("#create-cancel");
+    }
+
+    @Test
+    void purgeErasesOnlyThePathThatIsTypedInItsDialog() throws Exception {
+        set("/innocent", "old");
+        String before = client.raw().get("/innocent").block(SOON).stat().mzxid().toString();
+        set("/innocent", "new");
+        set("/leaked", "hunter2");
+        set("/leaked", "replaced");
+        browser.run("location.hash = '#/past/'");
+        browser.awaitText("#purge", "Purge");
+        browser.type("#past-path", "/leaked");
+        browser.click("#purge");
+        browser.awaitText("#purge-confirm:disabled", "Purge");
+        browser.press("/");
+        browser.awaitText("#purge-effects", "the past of the whole ensemble");
+
+        holdResponses("GET", "past");
+        browser.press("leaked" + ENTER);
+        browser.awaitText("#purge-confirm:disabled", "Purge");
+        releaseResponses();
+        browser.awaitText("#purge-effects", "at and below /leaked");
+        browser.photograph(PICTURES.resolve("purge.png"));
+        browser.press(ENTER);
+
+        browser.awaitText("#done-text", "Purged the past of /leaked.");
+        assertThat(command("get", "/innocent", "--at", before)).contains("old");
+        assertThat(command("history", "--reach", "/leaked")).contains("purged");
+    }
+
+    @Test
+    void noButtonActsOnAZnodeThatIsNotShownYet() throws Exception {
+        browser.run("location.hash = '#/znodes/shown'");
+        browser.awaitText("#gone", "Restore this znode");
+        holdResponses("GET", "znode?");
+        try {
+            browser.run("location.hash = '#/znodes/settings'");
+            awaitElement("#znode[inert]");
+            assertThat(browser.text("#path")).isEqualTo("/shown");
+        } finally {
+            releaseResponses();
+        }
+        browser.awaitText("#znode:not([inert]) #path", "/settings");
+    }
+
+    @Test
+    void aSecondQuestionDoesNotTakeOverTheAnswerToTheFirst() throws Exception {
+        set("/spared", "old");
+        choose("/spared");
+        edit("#value", "edited");
+        browser.click("#remove");
+        browser.awaitText("#question-text", "Delete /spared?");
+        browser.run("location.hash = '#/znodes/settings';"
+                + "return new Promise(resolve => addEventListener('hashchange', () => resolve()))");
+        assertThat(browser.text("#question-text")).contains("Delete /spared?");
+        browser.press(ESCAPE);
+        confirm("Leave /spared without saving?");
+
+        browser.awaitText("#path", "/settings");
+        assertThat(value("/spared")).isEqualTo("old");
+    }
+
+    @Test
+    void tabsSearchAndMenuWorkWithTheKeyboard() throws Exception {
+        choose("/settings");
+        tab("content");
+        browser.press(RIGHT);
+        browser.awaitText("#acl-summary", "world:anyone");
+        browser.press("/");
+        awaitElement("#search-text:focus");
+        try {
+            browser.resize(360, 800);
+            browser.click("#menu");
+            browser.awaitText("#views", "ENSEMBLE");
+            browser.press(ESCAPE);
+            assertThat(browser.text("#views")).isEmpty();
+        } finally {
+            browser.resize(1200, 800);
+        }
     }
 
     @Test
     void theEditorHighlightsChecksAndSearchesWithThePeersOwnFiles() throws Exception {
         browser.warnings();
         browser.reload();
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         set("/syntax", "pool.size=1");
         choose("/syntax");
         browser.awaitText("#value .ace_variable", "pool.size");
@@ -434,7 +591,7 @@ class ConsoleIT {
                 .asText();
         browser.photograph(PICTURES.resolve("delete-button.png"));
         browser.click("#cancel");
-        assertThat(colour).isEqualTo("rgb(171, 43, 32)");
+        assertThat(colour).isEqualTo("rgb(184, 40, 29)");
     }
 
     @Test
@@ -444,7 +601,7 @@ class ConsoleIT {
         set("/pushed", "rate=0");
         choose("/pushed");
         awaitTyped("rate=0");
-        unfold("#history");
+        tab("history");
         browser.awaitText("#reach", "The history begins at zxid");
         browser.awaitText("#revisions li:nth-child(2)", "rate=100 <b>€</b>");
         browser.photograph(PICTURES.resolve("history.png"));
@@ -461,7 +618,6 @@ class ConsoleIT {
         browser.awaitText("#revisions li:nth-child(1)", "deleted");
         browser.awaitText("#revisions li:nth-child(3)", "rate=0");
         assertThat(browser.text("#revisions")).as("a value alone has no ACL").doesNotContain("Restore");
-        browser.click("#history summary");
     }
 
     @Test
@@ -520,14 +676,14 @@ class ConsoleIT {
     void aZnodeIsCreatedAndDeleted() throws Exception {
         set("/parent", "");
         choose("/parent");
-        unfold("#new");
+        browser.click("#new");
         edit("#child-value", "born");
         browser.type("#child", "offspring" + ENTER);
         browser.awaitText("#path", "/parent/offspring");
         assertThat(value("/parent/offspring")).isEqualTo("born");
 
         choose("/parent/offspring");
-        unfold("#about");
+        tab("about");
         browser.click("#remove");
         browser.awaitText("#question-text", "Delete /parent/offspring? You can undo this.");
         browser.click("#agree");
@@ -585,7 +741,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(1) // for a tidy tree in light-znodes.png, the README's picture
+    @Order(1) // for a tidy tree in the screenshots
     void everyViewFitsAPhoneScreenAndSupportsDarkMode() throws Exception {
         FluxkeeperClient app = clientOfShownPeer()
                 .authenticate("user", "anna:" + annasToken)
@@ -608,13 +764,13 @@ class ConsoleIT {
         app.admin().setQuota("/config", new QuotaLimits(8L, null, 10L, 1024L)).block(SOON);
         choose("/config/limits");
         browser.type("#search-text", "x" + BACKSPACE);
-        unfold("#access");
+        tab("access");
         String ground = "return getComputedStyle(document.body).backgroundColor";
         try {
-            assertThat(browser.run(ground).asText()).isEqualTo("rgb(243, 245, 244)");
+            assertThat(browser.run(ground).asText()).isEqualTo("rgb(245, 247, 248)");
             visitAllViews("light", 1200, 720);
             browser.prefer("dark");
-            assertThat(browser.run(ground).asText()).isEqualTo("rgb(16, 20, 18)");
+            assertThat(browser.run(ground).asText()).isEqualTo("rgb(15, 20, 23)");
             visitAllViews("dark", 1200, 720);
             visitAllViews("phone", 360, 1200);
             view("znodes");
@@ -705,7 +861,7 @@ class ConsoleIT {
                 .block(SOON);
         client.raw().create("/crate", null, CreateMode.CONTAINER).block(SOON);
         choose("/fading");
-        unfold("#about");
+        tab("about");
         browser.awaitText("#znode", "TTL 2 h");
         choose("/crate");
         browser.awaitText("#znode", "container");
@@ -769,7 +925,7 @@ class ConsoleIT {
     void aclIsEditedUnlessItChangedMeanwhile() throws Exception {
         set("/guarded", "");
         choose("/guarded");
-        unfold("#access");
+        tab("access");
         browser.click("#acl [value=w]");
         command("setacl", "/guarded", "world:anyone:rw");
         browser.click("#acl-save");
@@ -910,18 +1066,20 @@ class ConsoleIT {
 
         browser.run("location.hash = '#/znodes/lost/config'");
         browser.awaitText("#gone", "Restore this znode");
-        unfold("#history");
+        tab("history");
         browser.awaitText("#revisions li:nth-child(1)", "Before this delete");
         browser.photograph(PICTURES.resolve("deleted.png"));
         browser.click("#revisions li:nth-child(1) button");
         browser.awaitText("#plan", "create 34 znodes");
         view("znodes");
-        browser.click("#history summary");
+        tab("content");
         browser.click("#restore-deleted");
         awaitPlan("create 34 znodes");
 
         assertThat(childCount("/lost/config")).isEqualTo(33);
         browser.run("location.hash = '#/znodes/lost/config/item-7'");
+        browser.awaitText("#path", "item-7");
+        tab("access");
         browser.awaitText("#acl-summary", "user:anna:cdrwa");
         browser.click("#undo-change");
         browser.awaitText("#news", "has been deleted");
@@ -982,7 +1140,9 @@ class ConsoleIT {
         set("/site/limits", "writable again");
 
         browser.click("#purge");
-        confirm("Erase the past of /site");
+        browser.press("/site");
+        browser.awaitText("#purge-effects", "at and below /site");
+        browser.click("#purge-confirm");
         browser.awaitText("#past-reach", "dropped or purged");
     }
 
@@ -1012,14 +1172,13 @@ class ConsoleIT {
         set("/repaired", "{}");
         choose("/repaired");
         awaitTyped("{}");
-        unfold("#history");
+        tab("history");
         browser.awaitText("#revisions li:nth-child(2)", "{broken");
         browser.click("#revisions li:nth-child(2) button");
         confirm("Set /repaired");
         browser.awaitText("#question-text", "not valid JSON");
         browser.click("#cancel");
         assertThat(value("/repaired")).isEqualTo("{}");
-        browser.click("#history summary");
     }
 
     @Test
@@ -1170,7 +1329,7 @@ class ConsoleIT {
         assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
                         .asInt())
                 .isZero();
-        assertThat(browser.run("return document.title").asText()).isEqualTo("Fluxkeeper");
+        assertThat(browser.run("return document.title").asText()).isEqualTo("Znodes · Fluxkeeper");
     }
 
     @Test
@@ -1180,7 +1339,7 @@ class ConsoleIT {
                 .create("/forged", null, CreateMode.PERSISTENT, List.of(forged))
                 .block(SOON);
         choose("/forged");
-        unfold("#access");
+        tab("access");
         browser.awaitText("#acl-summary", "sasl:x\\u000aworld:anyone:r");
 
         browser.click("#acl [value=w]");
@@ -1320,7 +1479,7 @@ class ConsoleIT {
             writer.at("/outage").put("bad").block(SOON);
             writer.close().block(SOON);
             signInAsOperator(single, peer);
-            browser.awaitText("#link", "live");
+            browser.awaitText("#link", "Live");
             view("past");
             browser.type("#past-path", "outage/" + ENTER);
             browser.awaitText("#past-reach", "The past of /outage reaches back to");
@@ -1385,7 +1544,7 @@ class ConsoleIT {
 
         set("/after", "the leader");
         browser.awaitText("#tree", "after"); // can only come from the change stream
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         choose("/after");
         awaitTyped("the leader");
         edit("#value", "its successor");

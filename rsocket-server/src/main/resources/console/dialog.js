@@ -1,0 +1,38 @@
+// Questions in a modal dialog.
+
+import { $, createElement, escapeInvisible, escapeInvisibleInLines } from "./text.js";
+
+let previous = Promise.resolve();
+
+/**
+ * Shows a confirmation dialog, and resolves to true if the user confirms. The optional `content` is a text or form
+ * field to show with the question. The button is red, unless the action deletes and overwrites nothing. A question
+ * waits until the previous one is answered, so that a click confirms only the question that the user has read.
+ */
+export function confirmDialog(question, confirmLabel, content, { destructive = true } = {}) {
+  return previous = previous.then(() => ask(question, confirmLabel, content, destructive));
+}
+
+function ask(question, confirmLabel, content, destructive) {
+  const dialog = $("question");
+  const isText = typeof content === "string";
+  $("question-text").textContent = escapeInvisible(question);
+  $("agree").textContent = confirmLabel;
+  $("agree").classList.toggle("danger", destructive);
+  $("shown").hidden = !isText;
+  $("shown").textContent = isText ? escapeInvisibleInLines(content) : "";
+  $("field").replaceChildren(content instanceof Node ? content : "");
+  $("cancel").onclick = () => dialog.close("no");
+  dialog.returnValue = "no";
+  dialog.showModal();
+  return new Promise(resolve =>
+    dialog.addEventListener("close", () => resolve(dialog.returnValue === "yes"), { once: true }));
+}
+
+/** Asks for one line of text, and resolves to null if the user cancels. */
+export async function promptDialog(question, confirmLabel, attributes) {
+  const field = createElement("input", null, { required: "", autofocus: "", "aria-labelledby": "question-text", ...attributes });
+  const confirmed = await confirmDialog(question, confirmLabel, field, { destructive: false });
+  field.remove();
+  return confirmed ? field.value : null;
+}
