@@ -32,6 +32,9 @@ import reactor.core.publisher.Mono;
  * from before the accident and after the revert.
  */
 final class RecreatingPrograms {
+    /** Restoring a znode's kind would delete the children that programs have added. */
+    private static final String NEW_CHILDREN_STAY = "it keeps its kind, because it has descendants that must stay";
+
     /** Which outcomes occurred, to show that the test reached them. */
     final Set<String> outcomes = new HashSet<>();
 
@@ -42,11 +45,12 @@ final class RecreatingPrograms {
     private final TreeSet<ZnodePath> existing = new TreeSet<>();
     private List<ZnodePath> paths = List.of();
 
-    private record State(String data, @Nullable List<Acl> acl, int version, int counter) {
+    private record State(String data, @Nullable List<Acl> acl, boolean container, int version, int counter) {
         boolean isRestoredAs(@Nullable State now) {
             return now != null
                     && data.equals(now.data)
                     && RandomChanges.ACLS.indexOf(acl) == RandomChanges.ACLS.indexOf(now.acl)
+                    && container == now.container
                     && now.version >= version
                     && now.counter >= counter;
         }
@@ -105,7 +109,7 @@ final class RecreatingPrograms {
                     .withOverwrite(leftOut.stream().anyMatch(LeftOut::needsOverwrite));
             assertThat(revert(planner, advised, before))
                     .as("what remains of %s with the advised options", leftOut)
-                    .isEmpty();
+                    .allMatch(left -> undeletes && left.reason().equals(NEW_CHILDREN_STAY));
         }
     }
 
@@ -139,7 +143,8 @@ final class RecreatingPrograms {
         for (ZnodePath path : paths) {
             if (path.contains(target) && existing.add(path)) {
                 List<Acl> acl = RandomChanges.ACLS.get(random(3) > 0 ? 0 : random(3));
-                ensemble.await(program.raw().create(path.value(), value(), CreateMode.PERSISTENT, acl));
+                CreateMode mode = random(8) == 0 ? CreateMode.CONTAINER : CreateMode.PERSISTENT;
+                ensemble.await(program.raw().create(path.value(), value(), mode, acl));
             }
         }
         if (beforeAccident && random(2) == 0) {
@@ -161,13 +166,20 @@ final class RecreatingPrograms {
                 .sync()
                 .thenMany(Flux.fromIterable(paths))
                 .flatMap(path -> Mono.zip(
-                                operator.raw().get(path.value()), operator.raw().acl(path.value()))
+                                operator.raw().get(path.value()),
+                                operator.raw().acl(path.value()),
+                                operator.asOf(operator.lastSeen()).get(path.value()))
                         .map(read -> {
                             Stat stat = read.getT1().stat();
                             int counter = (stat.cversion() + stat.numChildren()) / 2;
                             return Map.entry(
                                     path,
-                                    new State(read.getT1().text(), read.getT2().acl(), stat.version(), counter));
+                                    new State(
+                                            read.getT1().text(),
+                                            read.getT2().acl(),
+                                            read.getT3().container(),
+                                            stat.version(),
+                                            counter));
                         })
                         .onErrorComplete(NoNodeException.class))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue, TreeMap::new));

@@ -138,6 +138,7 @@ class UndoModelTest {
                     .authenticate("digest", "anna:secret")
                     .connect();
             RecreatingPrograms programs = new RecreatingPrograms(ensemble, ensemble.await(anna), ensemble.await(anna));
+            ensemble.await(ensemble.client().admin().changeSettings(Map.of("containerCheckMillis", 86_400_000L)));
             for (int accident = 0; accident < ACCIDENTS; accident++) {
                 programs.deleteAndUndo(ZnodePath.of("/app-" + accident));
             }
