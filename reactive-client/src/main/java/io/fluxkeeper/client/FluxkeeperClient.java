@@ -16,9 +16,11 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
+import io.fluxkeeper.core.protocol.PastTimeline;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.WithData;
@@ -26,6 +28,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -130,9 +133,26 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         return root.checked(() -> PastPages.of(session, root.resolve(path)).reach());
     }
 
-    /** Lists the latest and the largest deletions and changes of a subtree, newest first. The path need not exist. */
+    /** Lists the latest and the largest deletions and changes of a subtree, newest first, without folding any. The path need not exist. */
     public Mono<List<PastEvent>> timeline(String path) {
-        return root.checked(() -> PastPages.of(session, root.resolve(path)).timeline());
+        return root.checked(
+                () -> PastPages.of(session, root.resolve(path)).timeline().map(this::relative));
+    }
+
+    /**
+     * Says when, where and by whom the znodes of a subtree were deleted or changed. With {@link TimelineQuery#FOLDED}, these are the
+     * rows of the console and of {@code history --timeline}. A peer of release 0.6.0 neither folds nor counts, and names no clients.
+     */
+    public Mono<PastTimeline> timeline(String path, TimelineQuery query) {
+        return root.checked(() -> PastPages.of(session, root.resolve(path))
+                .timeline(Objects.requireNonNull(query, "query"))
+                .map(summary -> summary.withEvents(relative(summary.events()))));
+    }
+
+    private List<PastEvent> relative(List<PastEvent> events) {
+        return events.stream()
+                .map(event -> event.withPath(root.relative(Objects.requireNonNull(event.path()))))
+                .toList();
     }
 
     /**

@@ -2,9 +2,7 @@ package io.fluxkeeper.core.timeline;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEvent;
-import io.fluxkeeper.core.timeline.Bursts.Event;
 import io.fluxkeeper.core.undo.Moment;
-import io.fluxkeeper.core.undo.UndoRecords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,21 +15,26 @@ final class Beginnings {
      * Returns the earlier transaction with which a deletion may have begun; null if there is none.
      *
      * @param all the deletions in the subtree, newest first
+     * @param atOwnPath whether the deletion would be undone at its own path, so that those elsewhere do not matter
      */
-    static @Nullable Zxid earliest(Event deletion, List<Event> all) {
-        Moment start = deletion.span().first();
+    static @Nullable Zxid earliest(Event deletion, List<Event> all, boolean atOwnPath) {
+        Span own = deletion.span();
+        Moment start = own.first();
         for (Event earlier : all.subList(all.indexOf(deletion) + 1, all.size())) {
-            Bursts.Span span = earlier.span();
+            Span span = earlier.span();
             if (span.root()) {
                 break;
             }
             boolean nearby = start.timeMillis() - span.last().timeMillis() <= PastEvent.NEARBY_MILLIS;
-            boolean sameSession =
-                    earlier.writer() == deletion.writer() && earlier.writer() != UndoRecords.UNKNOWN_WRITER;
-            if (span.missing() > 0 && span.first().zxid() < start.zxid() && (nearby || sameSession)) {
+            boolean sameSession = own.writer().hasSession()
+                    && span.writer().hash() == own.writer().hash();
+            if (span.missing() > 0
+                    && span.first().zxid() < start.zxid()
+                    && (nearby || sameSession)
+                    && (!atOwnPath || own.sharesPathsWith(span))) {
                 start = span.first();
             }
         }
-        return start.equals(deletion.span().first()) ? null : new Zxid(start.zxid());
+        return start.equals(own.first()) ? null : new Zxid(start.zxid());
     }
 }

@@ -1,200 +1,146 @@
 package io.fluxkeeper.core.timeline;
 
-import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.undo.Moment;
 import io.fluxkeeper.core.undo.UndoRecords;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups transactions into the events of a timeline. An event has one writer, and ends with a pause or with the delete of the
- * root. {@link Routines} splits it further, and {@link Beginnings} finds the splits that may be wrong.
+ * Groups transactions into events. An event ends with a change of session, with a pause, where bulk transactions begin or end, and with
+ * the delete of the root. {@link Beginnings} finds the splits that may be wrong.
  */
 final class Bursts {
-    static final long PAUSE_MILLIS = 5_000;
+    /** A session that has worked with such pauses, and then goes on without them, has begun something else. */
+    private static final long SHORT_PAUSE_MILLIS = 100;
 
-    /** A recursive delete waits for a new leader, so that pause may be longer. */
-    private static final long ELECTION_MILLIS = 60_000;
+    private final boolean deletes;
+    private final boolean steady;
+    private final List<Event> events = new ArrayList<>();
+    private final Map<Source, Burst> open = new HashMap<>();
 
-    /** Beyond this many spans, the older half is merged or dropped. */
-    private static final int SPANS_MAX = 16_384;
+    /** A session, or else the single commands of one client. */
+    private record Source(
+            int session, @Nullable String name, @Nullable String directory) {}
 
-    /** A transaction with this many records is no routine. */
-    private static final int BULK = 100;
+    private final class Burst {
+        private Span sum;
 
-    /** Nor is one that large values have filled. */
-    private static final long BULK_BYTES = 4 << 20;
+        /** The number of transactions since the last bulk one. */
+        private int small;
 
-    private static final Comparator<Span> BY_END = Comparator.comparingLong(span -> span.last.zxid());
+        // The parts of the sum before and after its last short pause.
+        private @Nullable Span paused;
+        private Span run;
+        private int pauses;
 
-    private final TreeMap<Key, Span> spans =
-            new TreeMap<>(Comparator.comparingInt(Key::writer).thenComparingLong(Key::zxid));
+        /** Only the first long run can be split off, so that an uneven pace does not make many events. */
+        private boolean settled = steady || !deletes;
 
-    private record Key(int writer, long zxid) {}
-
-    /** @param writer unknown also for a series of commands that each have their own session */
-    record Event(Span span, int writer) {}
-
-    /** The newest transaction that did not fit; null if all did. */
-    @Nullable Moment dropped;
-
-    /**
-     * The records of one or more adjacent transactions.
-     *
-     * @param directories whether a deleted znode has ever had children
-     * @param reaped whether all are deletes of empty containers, which follow the delete of their children after a while
-     * @param dataBytes the size of the deleted values
-     * @param parent the hash of the parent of the last deleted path
-     * @param created the zxid that created the oldest deleted znode, if all were short-lived leaves; otherwise 0
-     */
-    record Span(
-            Moment first,
-            Moment last,
-            int count,
-            int missing,
-            boolean root,
-            boolean directories,
-            boolean reaped,
-            long dataBytes,
-            int parent,
-            long created,
-            int writer) {
-        static Span change(Moment at) {
-            return new Span(at, at, 1, 0, false, false, false, 0, 0, 0, UndoRecords.UNKNOWN_WRITER);
+        Burst(Span first) {
+            sum = first;
+            run = first;
         }
 
-        /** What to add to this delete once a later one of its path is known, which accounts for the missing znode. */
-        Span superseded() {
-            return new Span(first, last, 0, -missing, root, directories, reaped, 0, parent, created, writer);
+        /** A recursive delete ends with a remainder, and perhaps with the root alone. */
+        boolean includes(Span next) {
+            boolean sameKind = sum.isBulk() ? next.isBulk() || small == 0 || next.root() : !next.isBulk();
+            return sameKind && sum.isContinuedBy(next);
         }
 
-        Span plus(Span later) {
-            return new Span(
-                    first,
-                    Moment.later(last, later.last),
-                    count + later.count,
-                    missing + later.missing,
-                    root || later.root,
-                    directories || later.directories,
-                    reaped && later.reaped,
-                    dataBytes + later.dataBytes,
-                    later.parent,
-                    Math.min(created, later.created),
-                    writer);
-        }
-
-        private Key key() {
-            return new Key(writer, first.zxid());
-        }
-
-        /** The size of the transaction. Only small ones are merged. */
-        int size() {
-            return first.equals(last) ? count : 1;
-        }
-
-        boolean isBulk() {
-            return size() >= BULK || size() > 1 && (root || dataBytes >= BULK_BYTES);
-        }
-
-        long millisUntil(Span later) {
-            return later.first.timeMillis() - last.timeMillis();
-        }
-
-        boolean isContinuedBy(Span later) {
-            boolean sameLeader = new Zxid(last.zxid()).epoch() == new Zxid(later.first.zxid()).epoch();
-            return !root && millisUntil(later) <= (sameLeader ? PAUSE_MILLIS : ELECTION_MILLIS);
-        }
-    }
-
-    /** Adds one record, in any order. */
-    void add(Span record) {
-        long zxid = record.first.zxid();
-        if (dropped != null && zxid <= dropped.zxid()) {
-            return;
-        }
-        Map.Entry<Key, Span> floor = spans.floorEntry(record.key());
-        boolean inside = floor != null
-                && floor.getKey().writer == record.writer
-                && floor.getValue().last.zxid() >= zxid;
-        spans.merge(inside ? floor.getKey() : record.key(), record, Span::plus);
-        if (spans.size() > SPANS_MAX) {
-            compact();
-        }
-    }
-
-    private List<Span> oldest(int count) {
-        return spans.values().stream().sorted(BY_END).limit(count).toList();
-    }
-
-    private void compact() {
-        Map<Integer, Span> open = new HashMap<>();
-        for (Span span : oldest(SPANS_MAX / 2)) {
-            Span before = open.put(span.writer, span);
-            if (before != null && before.isContinuedBy(span) && !before.isBulk() && !span.isBulk()) {
-                Span both = before.plus(span);
-                spans.remove(span.key());
-                spans.put(both.key(), both);
-                open.put(span.writer, both);
+        void add(Span next) {
+            if (next.first().timeMillis() - sum.last().timeMillis() > SHORT_PAUSE_MILLIS) {
+                paused = sum;
+                run = next;
+                pauses++;
+            } else {
+                run = run.plus(next);
             }
-            if (span.root) {
-                open.clear();
+            sum = sum.plus(next);
+            small = next.isBulk() ? 0 : small + 1;
+            if (!settled && run.count() >= Span.BULK) {
+                settled = true;
+                if (paused != null && pauses >= Habit.REPEATS) {
+                    end(paused);
+                    sum = run;
+                }
             }
         }
-        for (Span span : oldest(Math.max(0, spans.size() - SPANS_MAX * 3 / 4))) {
-            spans.remove(span.key());
-            dropped = span.last;
-        }
     }
 
-    /** Returns the events by their ends, newest first. */
-    List<Event> events() {
-        Map<Integer, Integer> transactions = new HashMap<>();
-        spans.values()
-                .forEach(span ->
-                        transactions.merge(span.writer, span.first.equals(span.last) ? 1 : span.count, Integer::sum));
-        List<Event> events = new ArrayList<>();
-        Map<Integer, List<Span>> open = new HashMap<>();
-        for (Span span : oldest(spans.size())) {
-            // A shell loop has a new session for each delete.
-            int writer = span.isBulk() || transactions.getOrDefault(span.writer, 0) > 1
-                    ? span.writer
-                    : UndoRecords.UNKNOWN_WRITER;
-            List<Span> burst = open.computeIfAbsent(writer, first -> new ArrayList<>());
-            if (!burst.isEmpty() && !burst.get(burst.size() - 1).isContinuedBy(span)) {
-                split(writer, burst, events);
-                burst.clear();
-            }
+    private Bursts(boolean deletes, boolean steady) {
+        this.deletes = deletes;
+        this.steady = steady;
+    }
+
+    /** Returns the events in no particular order. */
+    static List<Event> of(Collection<Span> spans, boolean deletes, boolean steady) {
+        Map<Long, Span> transactions = new TreeMap<>();
+        spans.forEach(span -> transactions.merge(span.first().zxid(), span, Span::plus));
+        Map<Integer, Integer> perSession = new HashMap<>();
+        transactions
+                .values()
+                .forEach(span -> perSession.merge(
+                        span.writer().hash(), span.isOneTransaction() ? 1 : span.count(), Integer::sum));
+        Bursts bursts = new Bursts(deletes, steady);
+        for (Span span : transactions.values()) {
+            Writer writer = span.writer();
+            // A shell loop has a new session for each command. One that deletes may walk through many directories.
+            Source source = writer.hasSession() && (span.isBulk() || perSession.getOrDefault(writer.hash(), 0) > 1)
+                    ? new Source(writer.hash(), null, null)
+                    : new Source(
+                            UndoRecords.UNKNOWN_WRITER,
+                            writer.name(),
+                            deletes || !writer.hasSession() ? null : span.directory());
+            bursts.add(source, span);
+        }
+        bursts.endAll();
+        return bursts.events;
+    }
+
+    private void add(Source source, Span span) {
+        Burst burst = open.get(source);
+        if (burst != null && burst.includes(span)) {
             burst.add(span);
-            if (span.root) {
-                open.forEach((each, ended) -> split(each, ended, events));
-                open.clear();
+        } else {
+            if (burst != null) {
+                end(burst.sum);
             }
+            open.put(source, new Burst(span));
         }
-        open.forEach((writer, burst) -> split(writer, burst, events));
-        events.sort(Comparator.comparing(Event::span, BY_END.reversed()));
-        return withReapedContainers(events);
-    }
-
-    private static void split(int writer, List<Span> burst, List<Event> events) {
-        for (int end = burst.size(); end > 0; ) {
-            int from = Routines.startOfLastEvent(burst.subList(0, end));
-            events.add(new Event(
-                    burst.subList(from, end).stream().reduce(Span::plus).orElseThrow(), writer));
-            end = from;
+        if (span.root()) {
+            endAll();
         }
     }
 
-    private static List<Event> withReapedContainers(List<Event> newestFirst) {
+    private void end(Span sum) {
+        if (sum.count() > 0) {
+            events.add(new Event(sum, steady));
+        }
+    }
+
+    private void endAll() {
+        for (Iterator<Burst> bursts = open.values().iterator(); bursts.hasNext(); bursts.remove()) {
+            end(bursts.next().sum);
+        }
+    }
+
+    /** Adds the delete of an empty container to the deletion that has emptied it. */
+    static List<Event> withReapedContainers(List<Event> newestFirst) {
         List<Event> events = new ArrayList<>();
         for (Event event : newestFirst) {
-            Span later = events.isEmpty() ? null : events.get(events.size() - 1).span;
-            if (later != null && later.reaped && !event.span.root && event.span.first.zxid() < later.first.zxid()) {
-                events.set(events.size() - 1, new Event(event.span.plus(later), event.writer));
+            Span span = event.span();
+            Span later = events.isEmpty() ? null : events.get(events.size() - 1).span();
+            if (later != null
+                    && later.reaped()
+                    && !span.root()
+                    && span.first().zxid() < later.first().zxid()
+                    && span.sharesPathsWith(later)) {
+                events.set(events.size() - 1, new Event(span.plus(later, span.writer()), event.steady()));
             } else {
                 events.add(event);
             }

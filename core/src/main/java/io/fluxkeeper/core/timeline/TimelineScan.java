@@ -6,15 +6,17 @@ import io.fluxkeeper.core.past.PastRange;
 import io.fluxkeeper.core.past.PastReader;
 import io.fluxkeeper.core.past.PastScan;
 import io.fluxkeeper.core.past.UndoScan;
+import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.tree.AncestorGuard;
+import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.undo.Horizons;
 import io.fluxkeeper.core.undo.Labels;
-import io.fluxkeeper.core.undo.Lifetime;
 import io.fluxkeeper.core.undo.Moment;
 import io.fluxkeeper.core.undo.Tier;
 import io.fluxkeeper.core.undo.UndoBlock;
@@ -24,31 +26,32 @@ import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists when a subtree's znodes were deleted or changed, in one pass over its blocks. Only if the pass finds a directory that was
+ * Lists when, where and by whom a subtree's znodes were deleted or changed, in one pass over its blocks. Only if the pass finds a directory that was
  * closed to the client does another one follow, which leaves out that directory's descendants.
  */
 public final class TimelineScan implements UndoScan {
     /** The reply has this many of the latest deletions, as many of the largest, and the same for changes. */
     private static final int EVENTS_MAX = 25;
 
-    /** A dropped record within this many of an event's average steps may have been part of it. */
-    private static final int STEPS_MAX = 10;
+    /** A longer path is replaced by an ancestor, which bounds the scan's memory and the reply. */
+    private static final int PATH_LENGTH_MAX = 200;
 
-    private static final long PACE_MILLIS_MIN = 10;
+    private static final TimelineQuery UNFOLDED = new TimelineQuery(null, null, false);
+
     private static final int UNDECIDED_MAX = 16_384;
     private static final int MISSING_MAX = 16_384;
     private static final int CLOSED_BYTES_MAX = 1 << 20;
@@ -58,6 +61,9 @@ public final class TimelineScan implements UndoScan {
     private final ZnodeTree tree;
     private final String top;
     private final PastReader reader;
+    private final boolean seesClients;
+    private final boolean summarises;
+    private final TimelineQuery query;
     private final PastScan reach;
     private final Predicate<String> labels;
     private final Predicate<String> scanned;
@@ -73,10 +79,11 @@ public final class TimelineScan implements UndoScan {
     private final Map<Incarnation, Undecided> undecided = new LinkedHashMap<>();
 
     /** The latest delete of each missing path, by its hash. A path that does not fit may count as missing in several events. */
-    private final Map<Long, Bursts.Span> missing = new HashMap<>();
+    private final Map<Long, Span> missing = new HashMap<>();
 
-    private Bursts deletes = new Bursts();
-    private Bursts changes = new Bursts();
+    private Activity deletes;
+    private Activity changes;
+    private Chart chart = new Chart();
     private String lastQueued = "";
     private long closedBytes;
     private boolean foundClosed;
@@ -85,22 +92,37 @@ public final class TimelineScan implements UndoScan {
     /** The last transaction that the first pass has covered. */
     private long newest;
 
-    /** The latest creation of the subtree's root that a record shows. No event that follows it can have begun before it. */
+    /** The latest creation of the subtree's root that a record shows. */
     private long rootCreated;
 
     private record Incarnation(long pathHash, long czxid) {}
 
-    private record Undecided(long pathHash, Bursts.Span delete, boolean readable) {}
+    private record Undecided(
+            long pathHash, Span delete, @Nullable Span change) {}
 
-    /** @param reach the scan for the same request, which supplies the rest of the reply */
-    public TimelineScan(UndoLog log, ZnodeTree tree, ZnodePath top, PastReader reader, PastScan reach) {
+    /**
+     * @param seesClients whether the reader may learn the identities and addresses of other clients
+     * @param reach the scan for the same request, which supplies the rest of the reply
+     */
+    public TimelineScan(
+            UndoLog log,
+            ZnodeTree tree,
+            ClientRequest.GetPast request,
+            PastReader reader,
+            boolean seesClients,
+            PastScan reach) {
         this.log = log;
         this.tree = tree;
-        this.top = top.value();
+        this.top = request.path().value();
+        this.seesClients = seesClients;
+        this.summarises = request.query() != null;
+        this.query = Objects.requireNonNullElse(request.query(), UNFOLDED);
+        this.deletes = new Activity(true, query);
+        this.changes = new Activity(false, query);
         this.reader = reader;
         this.reach = reach;
-        this.labels = Labels.touching(top.value(), Integer.MAX_VALUE);
-        this.scanned = reader.isUnrestricted() ? labels : labels.or(Labels.above(top.value()));
+        this.labels = Labels.touching(top, Integer.MAX_VALUE);
+        this.scanned = reader.isUnrestricted() ? labels : labels.or(Labels.above(top));
         this.purged = Gaps.purged(log);
     }
 
@@ -125,8 +147,9 @@ public final class TimelineScan implements UndoScan {
         lastQueued = "";
         undecided.clear();
         missing.clear();
-        deletes = new Bursts();
-        changes = new Bursts();
+        deletes = new Activity(true, query);
+        changes = new Activity(false, query);
+        chart = new Chart();
         return nextBlock();
     }
 
@@ -208,46 +231,70 @@ public final class TimelineScan implements UndoScan {
                 record.path().equals(top) ? Math.max(rootCreated, znode.czxid().value()) : rootCreated;
         Znode now = tree.get(record.path());
         boolean readable = wasReadable && (now == null || reader.may(Acl.READ, now));
-        boolean directory = readable && znode.creates() != 0;
-        boolean job = readable
-                && !directory
-                && !record.path().equals(top)
-                && at.timeMillis() - znode.ctime() < Routines.SHORT_LIFE_MILLIS;
+        Writer writer = Writer.of(record);
+        String path = shortened(record.path());
+        String directory = shortened(directoryOf(record.path()));
+        boolean root = record.path().equals(top);
         long pathHash = log.hashOfPath(record.path());
-        Bursts.Span delete = new Bursts.Span(
+        long ageMillis = at.timeMillis() - znode.ctime();
+        // What the reader may not read must not shape the events either.
+        Span delete = new Span(
                 at,
                 at,
                 1,
+                1,
                 now == null ? 1 : 0,
-                record.path().equals(top),
-                directory,
-                directory && znode.isContainer() && znode.numChildren() == 0,
+                root,
+                readable && znode.creates() != 0 && znode.isContainer() && znode.numChildren() == 0,
                 readable ? znode.dataLength() : 0,
-                record.path().equals(top)
-                        ? 0
-                        : ZnodeTree.parentOf(record.path()).hashCode(),
-                job ? znode.czxid().value() : 0,
-                record.writer());
+                path,
+                directory,
+                readable ? ageMillis : Long.MAX_VALUE,
+                false,
+                writer);
+        long versions = Integer.toUnsignedLong(znode.version());
+        boolean busy = versions >= Habit.REPEATS && ageMillis < versions * Span.PAUSE_MILLIS;
+        Span change = readable && !record.isDelete()
+                ? new Span(
+                        at,
+                        at,
+                        1,
+                        1,
+                        0,
+                        false,
+                        false,
+                        0,
+                        path,
+                        directory,
+                        at.timeMillis() - znode.mtime(),
+                        busy,
+                        writer)
+                : null;
         if (record.isDelete()) {
             countDelete(pathHash, delete);
+        } else if (record.tier() != Tier.UNRANKED || znode.isSameZnodeAs(now)) {
+            countChange(change);
         }
-        if (znode.isSameZnodeAs(now)) {
-            countChange(at, readable);
-            return;
+        if (!znode.isSameZnodeAs(now)) {
+            decide(
+                    new Incarnation(pathHash, znode.czxid().value()),
+                    new Undecided(pathHash, delete, change),
+                    record.tier() == Tier.UNRANKED);
         }
-        Incarnation key = new Incarnation(pathHash, znode.czxid().value());
+    }
+
+    /** Of two records of a znode that is gone, the earlier one is a change. */
+    private void decide(Incarnation key, Undecided record, boolean untagged) {
         Undecided other = undecided.remove(key);
-        Undecided last = new Undecided(pathHash, delete, readable);
-        if (other != null && other.delete.first().zxid() > at.zxid()) {
-            countChange(at, readable);
+        Undecided last = record;
+        if (other != null && other.delete.first().zxid() > record.delete.first().zxid()) {
+            countChange(record.change);
             last = other;
         } else if (other != null) {
-            countChange(other.delete.first(), other.readable);
+            countChange(other.change);
         }
-        if (record.tier() == Tier.UNRANKED) {
+        if (untagged) {
             undecided.put(key, last);
-        } else if (!record.isDelete()) {
-            countChange(at, readable);
         }
         if (undecided.size() > UNDECIDED_MAX) {
             Iterator<Undecided> oldest = undecided.values().iterator();
@@ -257,12 +304,29 @@ public final class TimelineScan implements UndoScan {
         }
     }
 
-    private void countDelete(long pathHash, Bursts.Span delete) {
-        deletes.add(delete);
+    /** The nearest ancestor that exists, so that jobs with a directory each have one in common. It is never above the subtree. */
+    private String directoryOf(String path) {
+        if (path.equals(top)) {
+            return top;
+        }
+        String directory = ZnodeTree.parentOf(Ancestry.firstMissing(tree, path));
+        return directory.length() <= top.length() ? top : directory;
+    }
+
+    private String shortened(String path) {
+        if (path.length() <= PATH_LENGTH_MAX) {
+            return path;
+        }
+        int end = path.lastIndexOf('/', PATH_LENGTH_MAX);
+        return end <= top.length() ? top : path.substring(0, end);
+    }
+
+    private void countDelete(long pathHash, Span delete) {
+        add(deletes, delete);
         if (delete.missing() == 0) {
             return;
         }
-        Bursts.Span other = missing.get(pathHash);
+        Span other = missing.get(pathHash);
         if (other != null) {
             boolean latest = delete.first().zxid() > other.first().zxid();
             deletes.add((latest ? other : delete).superseded());
@@ -272,9 +336,16 @@ public final class TimelineScan implements UndoScan {
         }
     }
 
-    private void countChange(Moment at, boolean readable) {
-        if (readable) {
-            changes.add(Bursts.Span.change(at));
+    private void countChange(@Nullable Span change) {
+        if (change != null) {
+            add(changes, change);
+        }
+    }
+
+    private void add(Activity activity, Span record) {
+        activity.add(record);
+        if (summarises && record.isIn(query)) {
+            chart.add(record.first().timeMillis(), activity.deletes);
         }
     }
 
@@ -289,98 +360,72 @@ public final class TimelineScan implements UndoScan {
         if (!(reply instanceof ServerReply.Past page)) {
             return reply;
         }
-        if (closedBytes > CLOSED_BYTES_MAX
-                || closed.containsKey(top)
-                        && undecided.isEmpty()
-                        && tree.get(top) == null
-                        && deletes.events().isEmpty()) {
+        undecided.values().forEach(last -> countDelete(last.pathHash, last.delete));
+        List<Event> deletions = deletes.finish();
+        if (closedBytes > CLOSED_BYTES_MAX || closed.containsKey(top) && tree.get(top) == null && deletions.isEmpty()) {
             return ServerReply.Refused.at(
                     applied, ErrorCode.NO_AUTH, top, "permission denied: ACLs in " + top + " did not grant READ");
         }
-        undecided.values().forEach(last -> countDelete(last.pathHash, last.delete));
-        List<PastEvent> events = Stream.concat(select(deletes, true), select(changes, false))
-                .sorted(Comparator.comparing(PastEvent::last).reversed())
-                .toList();
-        return new ServerReply.Past(applied, page.at(), List.of(), null, page.reach(), null, null, null, events, null);
+        List<PastEvent> events = new ArrayList<>();
+        int omitted = select(deletes, deletions, events) + select(changes, changes.finish(), events);
+        events.sort(Comparator.comparing((PastEvent event) -> query.folded() && event.steady())
+                .thenComparing(PastEvent::last, Comparator.reverseOrder()));
+        return new ServerReply.Past(
+                applied,
+                page.at(),
+                List.of(),
+                null,
+                page.reach(),
+                null,
+                null,
+                null,
+                summarises ? null : events,
+                null,
+                summarises ? chart.with(events, omitted) : null);
     }
 
-    private Stream<PastEvent> select(Bursts bursts, boolean deletion) {
-        TreeMap<Long, Long> losses = losses(bursts);
-        TreeMap<Long, Long> fronts = new TreeMap<>();
-        Gaps.forEach(log, Lifetime.FLEETING, (label, lost) -> {
-            if (lost.zxid() > 0 && labels.test(label)) {
-                fronts.put(lost.zxid(), lost.timeMillis());
-            }
-        });
-        List<Bursts.Event> all = bursts.events();
-        Stream<Bursts.Event> largest = all.stream()
+    /** Adds the latest, the largest and the folded events to the rows, and returns the number of the others. */
+    private int select(Activity activity, List<Event> all, List<PastEvent> rows) {
+        Truncation truncation = new Truncation(log, labels, rootCreated, activity.dropped());
+        List<Event> matching =
+                all.stream().filter(event -> event.span().isIn(query)).toList();
+        Stream<Event> largest = matching.stream()
                 .sorted(Comparator.comparing(
-                        Bursts.Event::span,
-                        Comparator.comparingInt(Bursts.Span::missing)
-                                .thenComparingInt(Bursts.Span::count)
+                        Event::span,
+                        Comparator.comparingInt(Span::missing)
+                                .thenComparingInt(Span::count)
                                 .reversed()));
-        return Stream.of(
-                        all.stream(),
+        List<Event> selected = Stream.of(
+                        matching.stream(),
                         largest,
-                        all.stream().filter(event -> event.span().root()))
+                        matching.stream().filter(event -> event.span().root()))
                 .flatMap(events -> events.limit(EVENTS_MAX))
                 .distinct()
-                .map(event -> {
-                    Bursts.Span span = event.span();
-                    Moment first = span.first();
-                    Map.Entry<Long, Long> loss = lossBefore(span, losses);
-                    return new PastEvent(
-                            deletion,
-                            new Zxid(first.zxid()),
-                            new Zxid(span.last().zxid()),
-                            first.timeMillis(),
-                            span.last().timeMillis(),
-                            span.count(),
-                            span.missing(),
-                            span.root(),
-                            loss != null && first.timeMillis() - loss.getValue() <= Bursts.PAUSE_MILLIS
-                                    || adjoins(span, fronts),
-                            deletion ? Beginnings.earliest(event, all) : null);
-                });
+                .toList();
+        for (Event event : selected) {
+            Zxid earliest = activity.deletes ? Beginnings.earliest(event, all, query.folded()) : null;
+            rows.add(rowOf(activity, event, truncation, earliest));
+        }
+        activity.folded().forEach(event -> rows.add(rowOf(activity, event, truncation, null)));
+        return matching.size() - selected.size();
     }
 
-    private Map.@Nullable Entry<Long, Long> lossBefore(Bursts.Span event, TreeMap<Long, Long> losses) {
-        return losses.tailMap(event.first().zxid() > rootCreated ? rootCreated : 0, true)
-                .floorEntry(event.last().zxid());
-    }
-
-    /** A tier's last dropped record may be of any subtree, so it counts only if it would continue the event at the event's own pace. */
-    private boolean adjoins(Bursts.Span event, TreeMap<Long, Long> fronts) {
-        Map.Entry<Long, Long> front = lossBefore(event, fronts);
-        if (front == null) {
-            return false;
-        }
-        Moment first = event.first();
-        long millis = first.timeMillis() - front.getValue();
-        long stride = 1 + (event.last().zxid() - first.zxid()) / event.count();
-        long pace = PACE_MILLIS_MIN + (event.last().timeMillis() - first.timeMillis()) / event.count();
-        return millis <= Bursts.PAUSE_MILLIS
-                && (first.zxid() - front.getKey() <= STEPS_MAX * stride || millis <= STEPS_MAX * pace);
-    }
-
-    /** The times of the transactions up to which records of the subtree may be missing, by zxid. */
-    private TreeMap<Long, Long> losses(Bursts bursts) {
-        TreeMap<Long, Long> losses = new TreeMap<>();
-        Consumer<Moment> add = lost -> losses.put(lost.zxid(), lost.timeMillis());
-        Horizons horizons = log.horizons();
-        if (horizons != null) {
-            horizons.forEach((label, lost) -> {
-                if (labels.test(label)) {
-                    add.accept(lost);
-                }
-            });
-        }
-        if (horizons != null && horizons.all().zxid() >= horizons.steadyFrom().zxid()) {
-            add.accept(horizons.all());
-        }
-        if (bursts.dropped != null) {
-            add.accept(bursts.dropped);
-        }
-        return losses;
+    private PastEvent rowOf(Activity activity, Event event, Truncation truncation, @Nullable Zxid earliest) {
+        Span span = event.span();
+        return new PastEvent(
+                activity.deletes,
+                new Zxid(span.first().zxid()),
+                new Zxid(span.last().zxid()),
+                span.first().timeMillis(),
+                span.last().timeMillis(),
+                span.count(),
+                Math.max(0, span.missing()),
+                span.root(),
+                truncation.affects(span),
+                earliest,
+                span.path().length() > PATH_LENGTH_MAX ? null : new ZnodePath(span.path()),
+                span.writer().describe(seesClients),
+                span.writer().session(),
+                event.steady());
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.past.PastReader;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.PastEvent;
@@ -17,13 +16,14 @@ import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlanner;
 import io.fluxkeeper.core.state.StateHarness;
-import io.fluxkeeper.core.timeline.TimelineScan;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,14 +39,17 @@ class TimelineTest {
     private UndoHarness peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 0);
 
     private List<PastEvent> deletions(Identity who) {
-        TimelineScan scan = new TimelineScan(
-                peer.log(),
-                peer.store.state.tree(),
-                APP,
-                new PastReader(List.of(who), true),
-                peer.scan(UndoHarness.request("/app", null, null), who));
-        return ((ServerReply.Past) peer.finish(scan))
-                .timeline().stream().filter(PastEvent::deletion).toList();
+        return Objects.requireNonNull(peer.timeline("/app", null, who, true).timeline()).stream()
+                .filter(PastEvent::deletion)
+                .toList();
+    }
+
+    /** The ranges among which the user picks the start of the latest deletion. */
+    private List<Zxid> offeredStarts() {
+        PastEvent latest = deletions(Identity.SUPER).get(0);
+        return Stream.of(latest.first(), latest.earliest())
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private List<Integer> counts() {
@@ -85,15 +88,16 @@ class TimelineTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1", "0, 30", "20, 30"})
-    void aFirstTransactionWithFewRecordsBelongsToTheRecursiveDelete(int jobs, int first) {
+    void aRecursiveDeleteIsOfferedFromAFirstTransactionWithFewRecords(int jobs, int first) {
         fill("/app/job", jobs, "");
         fill("/app/first", first, "");
         fill("/app/n", 200, "");
         delete("/app/job", jobs, 1, 200);
+        Zxid start = peer.store.zxid.next();
         delete("/app/first", first, first, 10);
         peer.delete("/app");
 
-        assertThat(counts()).startsWith(first + 201);
+        assertThat(offeredStarts()).contains(start).hasSize(jobs == 0 && first > 1 ? 1 : 2);
     }
 
     @Test
@@ -107,15 +111,16 @@ class TimelineTest {
     }
 
     @Test
-    void aWalkThatStartsSlowlyIsOneDeletion() {
+    void aWalkThatStartsSlowlyIsOfferedWhole() {
         IntStream.range(0, 30).forEach(i -> fill("/app/" + i + "-0/", 1, ""));
+        Zxid start = peer.store.zxid.next();
         for (int i = 0; i < 30; i++) {
             delete("/app/" + i + "-0/", 1, 1, i < 5 ? 150 : 1);
             delete("/app/" + i + "-", 1, 1, i < 5 ? 150 : 1);
         }
         peer.delete("/app");
 
-        assertThat(counts()).containsExactly(61);
+        assertThat(offeredStarts()).contains(start);
     }
 
     @ParameterizedTest
@@ -207,14 +212,14 @@ class TimelineTest {
     void aWalkThatChasesAProducerIsOneDeletion() {
         fill("/app/n", 100, "");
         delete("/app/n", 100, 1, 2);
-        passJobs("/app/late");
+        passJobs("/app/late", 50);
         peer.delete("/app");
 
         assertThat(counts()).containsExactly(151);
     }
 
-    private void passJobs(String prefix) {
-        for (int i = 0; i < 50; i++) {
+    private void passJobs(String prefix, int count) {
+        for (int i = 0; i < count; i++) {
             fill(prefix + i + "-", 1, "");
             delete(prefix + i + "-", 1, 1, 2);
         }
@@ -223,12 +228,11 @@ class TimelineTest {
     @Test
     void jobsThatComeAndGoAreToldFromAnAccidentAtTheSamePace() {
         fill("/app/config/n", 10, "");
-        passJobs("/app/jobs/a");
+        passJobs("/app/jobs/a", 3_000);
         delete("/app/config/n", 10, 1, 2);
-        passJobs("/app/jobs/b");
+        passJobs("/app/jobs/b", 3_000);
 
-        // The last job before the accident may have been its first victim.
-        assertThat(counts()).startsWith(50, 11);
+        assertThat(counts()).containsExactly(6_000, 10);
     }
 
     @ParameterizedTest

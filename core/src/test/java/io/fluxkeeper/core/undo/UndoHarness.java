@@ -13,6 +13,7 @@ import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.Applied;
@@ -20,6 +21,7 @@ import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.timeline.TimelineScan;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -113,6 +115,14 @@ final class UndoHarness {
 
     ServerReply page(String path, @Nullable PointInTime at, @Nullable String after, Identity who) {
         return finish(scan(request(path, at, after), who));
+    }
+
+    ServerReply.Past timeline(String path, @Nullable TimelineQuery query, Identity who, boolean seesClients) {
+        ClientRequest.GetPast request = new ClientRequest.GetPast(
+                ZnodePath.of(path), null, null, false, null, 0, 0, ReadStamp.NONE, false, null, true, query);
+        PastReader reader = new PastReader(List.of(who), true);
+        return (ServerReply.Past)
+                finish(new TimelineScan(log(), store.state.tree(), request, reader, seesClients, scan(request, who)));
     }
 
     /** Returns the error code, or each path with its text or status. */

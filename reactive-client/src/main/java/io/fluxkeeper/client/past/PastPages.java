@@ -10,11 +10,13 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
+import io.fluxkeeper.core.protocol.PastTimeline;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -58,8 +60,32 @@ public record PastPages(
         return one(new ClientRequest.GetPast(path, null, null, false, null, 0, 0, ReadStamp.NONE));
     }
 
-    /** Reads the subtree's deletions and changes, newest first. */
+    /** Reads the subtree's deletions and changes, newest first, without folding any. */
     public Mono<List<PastEvent>> timeline() {
+        return readTimeline(null).map(page -> withPaths(Objects.requireNonNull(page.timeline())));
+    }
+
+    /** Reads a summary. A peer of release 0.6.0 rejects the query, so its plain list is narrowed here. */
+    public Mono<PastTimeline> timeline(TimelineQuery query) {
+        return readTimeline(query)
+                .map(page -> Objects.requireNonNull(page.summary()))
+                .map(summary -> summary.withEvents(withPaths(summary.events())))
+                .onErrorResume(
+                        BadRequestException.class,
+                        rejected -> timeline()
+                                .map(events -> events.stream()
+                                        .filter(event -> query.overlaps(event.timeMillis(), event.endMillis()))
+                                        .toList())
+                                .map(events -> new PastTimeline(events, 0, 0, List.of())));
+    }
+
+    private List<PastEvent> withPaths(List<PastEvent> events) {
+        return events.stream()
+                .map(event -> event.path() == null ? event.withPath(path) : event)
+                .toList();
+    }
+
+    private Mono<ServerReply.Past> readTimeline(@Nullable TimelineQuery query) {
         return overview()
                 .flatMap(overview -> overview.limits() == null
                         ? Mono.error(new BadRequestException(
@@ -69,8 +95,7 @@ public record PastPages(
                         : read(
                                 false,
                                 stamp -> new ClientRequest.GetPast(
-                                        path, null, null, false, null, 0, 0, stamp, false, null, true)))
-                .map(page -> Objects.requireNonNull(page.timeline()));
+                                        path, null, null, false, null, 0, 0, stamp, false, null, true, query)));
     }
 
     /** Reads a page of the changes since a point, whose values may be cut. */

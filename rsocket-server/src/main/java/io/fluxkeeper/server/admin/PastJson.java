@@ -1,9 +1,11 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
+import io.fluxkeeper.core.protocol.PastTimeline;
 import io.fluxkeeper.core.protocol.PastZnode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -37,10 +39,21 @@ final class PastJson {
         return json;
     }
 
-    static Map<String, @Nullable Object> event(PastEvent event, String range) {
+    static Map<String, Object> timeline(PastTimeline summary, long nowMillis) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("now", nowMillis);
+        json.put("omitted", summary.omitted());
+        json.put("items", summary.events().stream().map(PastJson::event).toList());
+        json.put("chart", new Chart(summary.stepMillis(), summary.buckets()));
+        return json;
+    }
+
+    private record Chart(long stepMillis, List<PastTimeline.Bucket> buckets) {}
+
+    private static Map<String, @Nullable Object> event(PastEvent event) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("before", point(event.before()));
-        json.put("deletion", event.deletion() ? range : null);
+        json.put("deletion", event.deletion() ? Deletion.of(event).toString() : null);
         json.put("extended", extendedRange(event));
         json.put("timeMillis", event.timeMillis());
         json.put("endMillis", event.endMillis());
@@ -48,6 +61,10 @@ final class PastJson {
         json.put("missing", event.missing());
         json.put("root", event.root());
         json.put("truncated", event.truncated());
+        json.put("path", Objects.toString(event.path(), null));
+        json.put("by", event.by());
+        json.put("session", Objects.toString(event.session(), null));
+        json.put("steady", event.steady());
         return json;
     }
 

@@ -1,7 +1,6 @@
 package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.options.Times;
-import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.UndoForecast;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -10,6 +9,7 @@ import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.DateTimeException;
@@ -43,19 +43,12 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
+        if (query.number("timeline", 0, 1, 0) == 1) {
+            return timeline(query);
+        }
         query.allowOnly(Set.of("path", "at", "depth", "changed", "after", "limit", "offset", "timeline", "forecast"));
         ZnodePath path = query.znode("path");
 
-        if (query.number("timeline", 0, 1, 0) == 1) {
-            query.allowOnly(Set.of("path", "timeline"));
-            return LocalPast.bounded(past.pages(path).timeline())
-                    .map(events -> AdminResponse.json(Map.of(
-                            "items",
-                            events.stream()
-                                    .map(event -> PastJson.event(
-                                            event, Deletion.of(event).toString()))
-                                    .toList())));
-        }
         if (query.number("forecast", 0, 1, 0) == 1) {
             query.allowOnly(Set.of("path", "forecast"));
             return LocalPast.bounded(UndoForecast.obstacle(past.pages(path)).singleOptional())
@@ -79,6 +72,27 @@ public record PastPage(AdminQuery adminQuery, LocalPast past) implements AdminEn
                 ReadStamp.NONE));
         return LocalPast.bounded(past.pages(path).one(request))
                 .map(page -> AdminResponse.json(json(page, changed, limit)));
+    }
+
+    private Mono<AdminResponse> timeline(AdminRequest query) {
+        query.allowOnly(Set.of("path", "timeline", "from", "to", "fold"));
+        Long from = millis(query, "from");
+        Long to = millis(query, "to");
+        boolean folded = query.number("fold", 0, 1, 0) == 1;
+        TimelineQuery rows = AdminRequestException.validated(() -> new TimelineQuery(from, to, folded));
+        return LocalPast.bounded(past.pages(query.znode("path")).timeline(rows))
+                .map(summary -> AdminResponse.json(PastJson.timeline(summary, System.currentTimeMillis())));
+    }
+
+    /** Parses an optional age or time, which may lie in the future. */
+    private static @Nullable Long millis(AdminRequest query, String name) {
+        String text = query.text(name);
+        try {
+            return text == null ? null : Times.parse(text, Instant.now(), null).toEpochMilli();
+        } catch (IllegalArgumentException | DateTimeException | ArithmeticException wrong) {
+            throw new AdminRequestException(name
+                    + " must be a time like 2026-05-04T09:30:00Z, yesterday 23:50 UTC or 10m, not \"" + text + "\"");
+        }
     }
 
     private static Map<String, @Nullable Object> json(ServerReply.Past page, boolean changed, int limit) {

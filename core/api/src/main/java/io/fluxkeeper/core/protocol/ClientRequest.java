@@ -629,6 +629,7 @@ public sealed interface ClientRequest {
      * @param deletedUpTo to list only the znodes that were deleted after {@code at} and up to this transaction, as they last were. Of
      *     several at one path, it lists the first. The directories that were deleted later are listed too
      * @param timeline whether to list the subtree's deletions and changes; requires that {@code at} is null
+     * @param query with {@code timeline}, asks for a summary in place of the plain list
      */
     record GetPast(
             ZnodePath path,
@@ -641,8 +642,24 @@ public sealed interface ClientRequest {
             ReadStamp stamp,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial,
             @Nullable Zxid deletedUpTo,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean timeline)
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean timeline,
+            @Nullable TimelineQuery query)
             implements ReadRequest {
+        public GetPast(
+                ZnodePath path,
+                @Nullable PointInTime at,
+                @Nullable Integer depth,
+                boolean changed,
+                @Nullable String after,
+                int offset,
+                @Nullable Integer length,
+                ReadStamp stamp,
+                boolean partial,
+                @Nullable Zxid deletedUpTo,
+                boolean timeline) {
+            this(path, at, depth, changed, after, offset, length, stamp, partial, deletedUpTo, timeline, null);
+        }
+
         public GetPast(
                 ZnodePath path,
                 @Nullable PointInTime at,
@@ -656,6 +673,9 @@ public sealed interface ClientRequest {
         }
 
         public GetPast {
+            if (query != null && !timeline) {
+                throw new IllegalArgumentException("field 'query' requires 'timeline'");
+            }
             if (timeline && (at != null || depth != null)) {
                 throw new IllegalArgumentException("field 'timeline' cannot be combined with 'at' or 'depth'");
             }

@@ -1,6 +1,8 @@
 package io.fluxkeeper.core.protocol;
 
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param root whether the subtree's root was deleted
  * @param truncated whether the event may have begun earlier, in a part of the past that is not kept
  * @param earliest if earlier deletions may belong to the same accident, their first transaction; otherwise null
+ * @param path the deepest path whose subtree has all of the event's znodes. A peer may omit it, and clients then fill in the requested path
+ * @param by the client, as text for people: a user, another identity, an address or a session; null if it is not recorded or hidden
+ * @param session the session, if it is recorded and there was only one
+ * @param steady whether this is activity that goes on all the time, such as finished jobs or offsets
  */
 public record PastEvent(
         boolean deletion,
@@ -25,9 +31,59 @@ public record PastEvent(
         int missing,
         boolean root,
         boolean truncated,
-        @Nullable Zxid earliest) {
+        @Nullable Zxid earliest,
+        @Nullable ZnodePath path,
+        @Nullable String by,
+        @Nullable SessionId session,
+        boolean steady) {
     /** Deletions that are at most this far apart may be parts of one accident. */
     public static final long NEARBY_MILLIS = 600_000;
+
+    public PastEvent(
+            boolean deletion,
+            Zxid first,
+            Zxid last,
+            long timeMillis,
+            long endMillis,
+            int count,
+            int missing,
+            boolean root,
+            boolean truncated,
+            @Nullable Zxid earliest) {
+        this(
+                deletion,
+                first,
+                last,
+                timeMillis,
+                endMillis,
+                count,
+                missing,
+                root,
+                truncated,
+                earliest,
+                null,
+                null,
+                null,
+                false);
+    }
+
+    public PastEvent withPath(ZnodePath other) {
+        return new PastEvent(
+                deletion,
+                first,
+                last,
+                timeMillis,
+                endMillis,
+                count,
+                missing,
+                root,
+                truncated,
+                earliest,
+                other,
+                by,
+                session,
+                steady);
+    }
 
     /** The point just before the event. */
     public PointInTime before() {

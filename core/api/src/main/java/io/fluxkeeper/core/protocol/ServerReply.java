@@ -204,6 +204,7 @@ public sealed interface ServerReply {
      * @param restorePointMillis if the page is incomplete, the nearest earlier time at which the subtree is whole; null if none is known
      * @param timeline if requested, the latest and the largest events, newest first
      * @param limits present if the request named no point, unless the peer runs release 0.5.0
+     * @param summary takes the place of {@code timeline} if the request has a query
      */
     record Past(
             Zxid zxid,
@@ -215,9 +216,11 @@ public sealed interface ServerReply {
             @Nullable List<ZnodePath> gaps,
             @Nullable Long restorePointMillis,
             @Nullable List<PastEvent> timeline,
-            @Nullable UndoLimits limits)
+            @Nullable UndoLimits limits,
+            @Nullable PastTimeline summary)
             implements ServerReply {
-        private static final int EVENT_BYTES = 200;
+        private static final int EVENT_BYTES = 600;
+        private static final int BUCKET_BYTES = 64;
 
         /** The approximate size in JSON of an entry without its path, ACLs and data. */
         private static final int ENTRY_BYTES = 800;
@@ -234,18 +237,38 @@ public sealed interface ServerReply {
             this(zxid, at, entries, next, reach, missing, null, null, null, null);
         }
 
+        public Past(
+                Zxid zxid,
+                PointInTime at,
+                List<PastEntry> entries,
+                @Nullable String next,
+                PastReach reach,
+                @Nullable ZnodePath missing,
+                @Nullable List<ZnodePath> gaps,
+                @Nullable Long restorePointMillis,
+                @Nullable List<PastEvent> timeline,
+                @Nullable UndoLimits limits) {
+            this(zxid, at, entries, next, reach, missing, gaps, restorePointMillis, timeline, limits, null);
+        }
+
         public Past withLimits(UndoLimits others) {
-            return new Past(zxid, at, entries, next, reach, missing, gaps, restorePointMillis, timeline, others);
+            return new Past(
+                    zxid, at, entries, next, reach, missing, gaps, restorePointMillis, timeline, others, summary);
         }
 
         public Past withEntries(List<PastEntry> others) {
-            return new Past(zxid, at, others, next, reach, missing, gaps, restorePointMillis, timeline, limits);
+            return new Past(
+                    zxid, at, others, next, reach, missing, gaps, restorePointMillis, timeline, limits, summary);
         }
 
         @Override
         public long readBytes() {
             return entries.stream().mapToLong(Past::bytesOf).sum()
                     + (timeline == null ? 0 : (long) EVENT_BYTES * timeline.size())
+                    + (summary == null
+                            ? 0
+                            : (long) EVENT_BYTES * summary.events().size()
+                                    + (long) BUCKET_BYTES * summary.buckets().size())
                     + (gaps == null
                             ? 0
                             : gaps.stream()

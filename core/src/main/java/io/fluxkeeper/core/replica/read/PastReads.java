@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.UndoLimits;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateMachine;
@@ -68,7 +69,12 @@ final class PastReads {
                     connection,
                     read.request().timeline()
                             ? new TimelineScan(
-                                    state.undo(), state.tree(), read.request().path(), reader, scan)
+                                    state.undo(),
+                                    state.tree(),
+                                    read.request(),
+                                    reader,
+                                    context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, reader.identities()),
+                                    scan)
                             : scan,
                     state.undo(),
                     reader);

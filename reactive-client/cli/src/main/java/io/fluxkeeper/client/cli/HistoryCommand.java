@@ -1,15 +1,20 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.ZnodeHistory;
+import io.fluxkeeper.client.options.Times;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
+import io.fluxkeeper.core.protocol.PastTimeline;
 import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +67,25 @@ final class HistoryCommand extends ServiceCommand {
             description = "List the deletions and changes of the whole subtree, and how to revert each.")
     private boolean timeline;
 
+    @Option(
+            names = "--since",
+            order = 5,
+            paramLabel = "TIME",
+            converter = MillisConverter.class,
+            description = "Start the timeline at an age or a time, such as 1h or 14:05.")
+    private @Nullable Long sinceMillis;
+
+    @Option(
+            names = "--until",
+            order = 6,
+            paramLabel = "TIME",
+            converter = MillisConverter.class,
+            description = "End the timeline at an age or a time.")
+    private @Nullable Long untilMillis;
+
+    @Option(names = "--unfold", order = 7, description = "List each run of steady activity in the timeline.")
+    private boolean unfold;
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -71,10 +95,29 @@ final class HistoryCommand extends ServiceCommand {
             description = "The path of an existing or deleted znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
+    /** Parses an age or a time. A zxid is not accepted, so 14:05 is unambiguous. */
+    static final class MillisConverter implements CommandLine.ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            try {
+                return Times.parse(text.strip(), Instant.now(), ZoneId.systemDefault())
+                        .toEpochMilli();
+            } catch (DateTimeException | ArithmeticException malformed) {
+                throw new CommandLine.TypeConversionException(
+                        "a time must be an age (10m), a time of day (14:05) or a date (2026-01-31 14:05 UTC), not '"
+                                + text + "'");
+            }
+        }
+    }
+
     @Override
     int run(BlockingClient service) throws InterruptedException {
         if (timeline) {
             return printTimeline(service);
+        }
+        if (sinceMillis != null || untilMillis != null || unfold) {
+            throw new CommandLine.ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "--since, --until and --unfold require --timeline");
         }
         if (onlyReach) {
             return printReach(service);
@@ -112,15 +155,25 @@ final class HistoryCommand extends ServiceCommand {
             throw new CommandLine.ParameterException(
                     command, "--timeline cannot be combined with --reach, --at or --count");
         }
+        if (sinceMillis != null && untilMillis != null && sinceMillis > untilMillis) {
+            throw new CommandLine.ParameterException(command, "--since must not be later than --until");
+        }
         Console console = environment().console();
-        List<PastEvent> events = ProgressReport.await(
-                service, console, service.forReads().timeline(path.value()), () -> "reading the timeline");
+        TimelineQuery query = new TimelineQuery(sinceMillis, untilMillis, !unfold);
+        PastTimeline summary = ProgressReport.await(
+                service, console, service.forReads().timeline(path.value(), query), () -> "reading the timeline");
+        List<PastEvent> events = summary.events();
         if (events.isEmpty()) {
             console.printError("no readable deletion or change in " + path + " was found");
         } else if (environment().json()) {
             events.forEach(event -> print(() -> "", () -> Timeline.json(event)));
         } else {
-            Timeline.lines(events).forEach(console.out()::println);
+            Timeline.lines(events, !unfold).forEach(console.out()::println);
+            Timeline.advice(events, !unfold).forEach(console::printError);
+        }
+        if (summary.omitted() > 0) {
+            console.printError("older and smaller events are not listed (" + summary.omitted()
+                    + "); narrow the path, or the time with --since and --until");
         }
         mentionReach(service);
         return events.isEmpty() ? Cli.REFUSED : Cli.OK;
