@@ -386,7 +386,10 @@ public final class TimelineScan implements UndoScan {
 
     /** Adds the latest, the largest and the folded events to the rows, and returns the number of the others. */
     private int select(Activity activity, List<Event> all, List<PastEvent> rows) {
-        Truncation truncation = new Truncation(log, labels, rootCreated, activity.dropped());
+        Znode root = tree.get(top);
+        List<Long> rootCreations =
+                List.of(rootCreated, root == null ? 0 : root.czxid().value());
+        Truncation truncation = new Truncation(log, labels, rootCreations, activity.dropped());
         List<Event> matching =
                 all.stream().filter(event -> event.span().isIn(query)).toList();
         Stream<Event> largest = matching.stream()

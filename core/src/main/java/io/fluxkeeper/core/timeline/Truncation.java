@@ -5,6 +5,7 @@ import io.fluxkeeper.core.undo.Horizons;
 import io.fluxkeeper.core.undo.Lifetime;
 import io.fluxkeeper.core.undo.Moment;
 import io.fluxkeeper.core.undo.UndoLog;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -24,14 +25,14 @@ final class Truncation {
     /** The same for the last dropped record of each tier. */
     private final TreeMap<Long, Long> fronts = new TreeMap<>();
 
-    private final long rootCreated;
+    private final List<Long> rootCreations;
 
     /**
-     * @param rootCreated the latest creation of the subtree's root. No event that follows it can have begun before it
+     * @param rootCreations transactions that created the subtree's root. No event that follows one can have begun before it
      * @param dropped the transactions up to which the scan itself has dropped records
      */
-    Truncation(UndoLog log, Predicate<String> labels, long rootCreated, Stream<Moment> dropped) {
-        this.rootCreated = rootCreated;
+    Truncation(UndoLog log, Predicate<String> labels, List<Long> rootCreations, Stream<Moment> dropped) {
+        this.rootCreations = rootCreations;
         dropped.forEach(this::addLoss);
         Horizons horizons = log.horizons();
         if (horizons != null) {
@@ -61,8 +62,10 @@ final class Truncation {
     }
 
     private Map.@Nullable Entry<Long, Long> lossBefore(Span event, TreeMap<Long, Long> moments) {
-        return moments.tailMap(event.first().zxid() > rootCreated ? rootCreated : 0, true)
-                .floorEntry(event.last().zxid());
+        long created = rootCreations.stream()
+                .filter(zxid -> zxid < event.first().zxid())
+                .reduce(0L, Math::max);
+        return moments.tailMap(created, true).floorEntry(event.last().zxid());
     }
 
     /** A tier's last dropped record may be of any subtree, so it counts only if it would continue the event at the event's own pace. */

@@ -288,6 +288,17 @@ class TimelineTest {
     }
 
     @Test
+    void whatWasLostBeforeTheRootWasCreatedDoesNotTruncateADeletionOfItsChildren() {
+        peer = new UndoHarness(SemanticsVersion.RESTORE_POINTS, 256 << 10);
+        fill("/busy/n", 900, "x".repeat(400));
+        delete("/busy/n", 900, 900, 1);
+        fill("/app/n", 100, "x".repeat(400));
+        delete("/app/n", 100, 100, 1);
+
+        assertThat(deletions(Identity.SUPER)).singleElement().matches(event -> !event.truncated());
+    }
+
+    @Test
     void aStrangerLearnsNothingBelowAClosedDirectoryEvenIfItsRecordsAreGone() {
         peer.put("/app/open", "x");
         peer.put("/app/closed/secret", "x");
