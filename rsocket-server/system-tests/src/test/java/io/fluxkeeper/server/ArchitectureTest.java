@@ -37,7 +37,7 @@ class ArchitectureTest {
             .haveNameNotMatching(".*admin.(LocalAdminClient|UsersPage|QuotasPage)") // reuse the client's admin API
             .and()
             // These share the client's paging of the past, and its writing of a revert.
-            .haveNameNotMatching(".*admin.(LocalPast|PastPage|RevertPage|RevertRun|DeletionPage)")
+            .haveNameNotMatching(".*admin.(LocalPast|PastPage|RevertPage|RevertRequest|RevertRun|DeletionPage)")
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.tool.AdminPortOptions") // reads the user's contexts
             .and()
