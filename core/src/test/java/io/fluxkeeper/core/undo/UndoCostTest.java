@@ -21,7 +21,7 @@ class UndoCostTest {
     private static final double MILLIS_MAX = 10;
 
     @ParameterizedTest(name = "semantics version {0}, {1} parents, deletes: {2}")
-    @CsvSource({"7, 1, false", "7, 200, true", "8, 1, false", "8, 200, true"})
+    @CsvSource({"7, 1, false", "7, 200, true", "8, 1, false", "8, 200, true", "9, 1, false", "9, 200, true"})
     void noTransactionStalls(int version, int parents, boolean deletes) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long[] nanos = new long[TRANSACTIONS];
