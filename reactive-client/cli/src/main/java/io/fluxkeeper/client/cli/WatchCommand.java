@@ -66,7 +66,7 @@ final class WatchCommand extends StreamCommand {
     @Option(
             names = "--markers",
             order = 9,
-            description = "Also run COMMAND for RESET and EXACT, which have no path and no data.")
+            description = "With --data, also run COMMAND for RESET and EXACT, which have no path and no data.")
     private boolean markers;
 
     @Parameters(
@@ -104,7 +104,7 @@ final class WatchCommand extends StreamCommand {
                     new BlockingFluxIterator<>(client.watch(next), EventProgram.AHEAD)) {
                 while ((left > 0 || filter.isResetting()) && events.hasNext()) {
                     TreeEvent event = events.next();
-                    succeeded &= markers ? program.run(event, event.position()) : filter.accept(event);
+                    succeeded &= withData && !markers ? filter.accept(event) : program.run(event, event.position());
                     left--;
                 }
                 break;

@@ -111,23 +111,23 @@ class WatchProgramTest {
     }
 
     @Test
-    void programNeverRunsWithoutAPathUnlessItAsksForMarkers() throws Exception {
+    void programThatTakesDataNeverRunsWithoutAPathUnlessItAsksForMarkers() throws Exception {
         Zxid before = client.raw().sync().block(SOON).zxid();
         client.at("/a/child").put("x").block(SOON);
         client.admin().purge("/other").block(SOON); // empties the change log
         String script = "echo $FLUXKEEPER_TYPE $FLUXKEEPER_PATH >> " + log();
 
         assertThat(watch(before, "--children --data --count 3", script).err()).contains("--markers");
-        watch(before, "--children --count 3", script);
-        assertThat(logged()).isEqualTo("PRESENT /a/child\n".repeat(2));
+        assertThat(logged()).isEqualTo("PRESENT /a/child\n");
 
         Files.delete(log());
-        watch(before, "--children --markers --count 3", script);
-        assertThat(logged()).isEqualTo("RESET\nPRESENT /a/child\nEXACT\n");
+        watch(before, "--children --data --markers --count 3", script);
+        watch(before, "--children --count 3", script);
+        assertThat(logged()).isEqualTo("RESET\nPRESENT /a/child\nEXACT\n".repeat(2));
 
         Files.delete(log());
         client.raw().deleteSubtree("/a").blockLast(SOON);
-        watch(before, "--subtree --count 2", script);
+        watch(before, "--subtree --data --count 2", script);
         assertThat(logged()).isEqualTo("DELETED /a\n");
     }
 
