@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PastEntry;
 import io.fluxkeeper.core.protocol.PastEvent;
@@ -53,7 +52,7 @@ final class PastJson {
     private static Map<String, @Nullable Object> event(PastEvent event) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("before", point(event.before()));
-        json.put("deletion", event.deletion() ? Deletion.of(event).toString() : null);
+        json.put("deletion", event.deletion() ? event.first() + "-" + event.last() : null);
         json.put("extended", extendedRange(event));
         json.put("timeMillis", event.timeMillis());
         json.put("endMillis", event.endMillis());

@@ -100,7 +100,7 @@ final class HistoryCommand extends ServiceCommand {
         @Override
         public Long convert(String text) {
             try {
-                return Times.parse(text.strip(), Instant.now(), ZoneId.systemDefault())
+                return Times.parse(text.strip(), new PastPointConverter().now(), ZoneId.systemDefault())
                         .toEpochMilli();
             } catch (DateTimeException | ArithmeticException malformed) {
                 throw new CommandLine.TypeConversionException(
