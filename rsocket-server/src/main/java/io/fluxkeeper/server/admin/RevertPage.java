@@ -28,8 +28,10 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
 
     private static final PlannedRevert.Memory MEMORY = new PlannedRevert.Memory(PLAN_BYTES_MAX, 8 << 20);
 
-    /** The limit on the steps that a preview lists, and separately on the steps with a note. */
-    private static final int STEPS_MAX = 100;
+    /** How many steps with a note a preview lists, and how many steps unless {@code limit} says otherwise. */
+    private static final int STEPS_LISTED = 100;
+
+    private static final int STEPS_MAX = 100_000;
 
     private record Step(
             String path,
@@ -60,13 +62,14 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
-        query.allowOnly(Set.of("path", "at", "deletion", "reopen", "partial", "except", "overwrite", "skip"));
-        return preview(RevertRequest.parse(query, ""));
+        query.allowOnly(Set.of("path", "at", "deletion", "reopen", "partial", "except", "overwrite", "skip", "limit"));
+        return preview(RevertRequest.parse(query, ""), query);
     }
 
-    private Mono<AdminResponse> preview(RevertRequest request) {
+    private Mono<AdminResponse> preview(RevertRequest request, AdminRequest query) {
+        long limit = query.number("limit", 1, STEPS_MAX, STEPS_LISTED);
         return past.exclusively(
-                () -> plan(request, null).map(planned -> AdminResponse.json(previewOf(request, planned))));
+                () -> plan(request, null).map(planned -> AdminResponse.json(previewOf(request, planned, limit))));
     }
 
     @Override
@@ -81,10 +84,20 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
         }
         AdminRequest query = change.query();
         query.allowOnly(Set.of(
-                "path", "at", "deletion", "reopen", "partial", "except", "overwrite", "skip", "code", "preview"));
+                "path",
+                "at",
+                "deletion",
+                "reopen",
+                "partial",
+                "except",
+                "overwrite",
+                "skip",
+                "code",
+                "preview",
+                "limit"));
         RevertRequest request = RevertRequest.parse(query, skippedIn(change));
         if (RevertRequest.isSet(query, "preview")) {
-            return preview(request);
+            return preview(request, query);
         }
         String code = query.text("code");
         if (code == null) {
@@ -132,7 +145,7 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
                 : AdminQuery.errorOf(impossible.refused());
     }
 
-    private static Preview previewOf(RevertRequest request, PlannedRevert planned) {
+    private static Preview previewOf(RevertRequest request, PlannedRevert planned, long limit) {
         RevertPlan plan = planned.plan();
         Map<RevertStep.Action, Integer> counts = new EnumMap<>(RevertStep.Action.class);
         for (RevertStep.Action action : RevertStep.Action.values()) {
@@ -147,18 +160,18 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
                 request.codeOf(planned),
                 plan.transactions().size(),
                 counts,
-                first(plan.steps()),
+                first(plan.steps(), limit),
                 noted.size(),
-                first(noted),
+                first(noted, STEPS_LISTED),
                 plan.leftOut().size(),
                 plan.warnings(),
                 LeftOutJson.first(plan.reasons()),
                 LeftOutJson.parametersFor(plan.reasons()));
     }
 
-    private static List<Step> first(List<RevertStep> steps) {
+    private static List<Step> first(List<RevertStep> steps, long limit) {
         return steps.stream()
-                .limit(STEPS_MAX)
+                .limit(limit)
                 .map(step -> new Step(step.path().value(), step.action(), step.data(), step.acl(), step.note()))
                 .toList();
     }
