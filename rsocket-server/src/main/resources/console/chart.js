@@ -18,7 +18,7 @@ export function createPlot(element, options) {
   const data = options.series.map(() => []);
   const plot = new uPlot({ width: 100, height: 50, ms: 1, legend: { show: false }, ...options }, data, element);
   new ResizeObserver(([{ contentRect: { width, height } }]) => width > 0 && plot.setSize({ width, height })).observe(element);
-  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => plot.redraw(false));
+  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => plot.setData(plot.data));
   return plot;
 }
 

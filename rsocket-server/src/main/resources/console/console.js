@@ -91,7 +91,7 @@ async function navigate() {
   $("client").close();
   poll(view);
   if (view === "past") {
-    past.show(wanted.path, wanted.at);
+    past.show(wanted);
   } else if (view === "znodes") {
     const path = wanted.path ?? znode.selected() ?? "/";
     route.stayAt(path);

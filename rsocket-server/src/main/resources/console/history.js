@@ -2,8 +2,9 @@
 // tab is selected.
 
 import { get } from "./peer.js";
-import { openBeforeDeletion } from "./revert.js";
-import { openPast } from "./route.js";
+import { openBeforeDeletion } from "./review.js";
+import { open } from "./route.js";
+import * as story from "./story.js";
 import { $, badge, button, createElement, escapeInvisible, escapeInvisibleInLines, reporting } from "./text.js";
 import { counted, pointBefore, time } from "./units.js";
 import { bytesOf, preview, saveAs } from "./value.js";
@@ -79,7 +80,8 @@ function revision(path, { zxid, type, stat, data }) {
   }
   actions.append(type === "DELETED"
     ? action("Before this delete …", "Before this delete", () => openBeforeDeletion(path, zxid))
-    : action("Before this change …", "Before this change", () => openPast(path, pointBefore(zxid))));
+    : action("Before this change …", "Before this change", () =>
+      open(story.locationOf(path, pointBefore(zxid), stat && { timeMillis: stat.mtime, cause: `version ${stat.version} was written` }))));
   item.append(actions);
   if (stat) {
     const text = preview(bytesOf(data));

@@ -1,5 +1,6 @@
 // Routing by URL fragment: #/VIEW for a view, or #/VIEW/PATH for a znode or subtree. Signing in preserves the
-// fragment, so the URL can be shared as a link. The Undo view adds its point in time: #/past/PATH?at=POINT.
+// fragment, so the URL can be shared as a link. The Undo view adds the point that is reviewed, as in
+// #/past/PATH?at=POINT, or the timeline's window, as in #/past/PATH?from=TIME&to=TIME.
 
 import { createElement } from "./text.js";
 
@@ -12,11 +13,15 @@ export const absolute = typed => "/" + typed.replace(/^\/|\/$/g, "");
 export const locationOf = (path, view = "znodes") => "#/" + view + path.split("/").map(encodeURIComponent).join("/");
 export const linkTo = (path, text = path) => createElement("a", text, { href: locationOf(path), class: "path" });
 
-export const pastLocationOf = (path, at) => locationOf(path, "past") + (at ? `?at=${at}` : "");
 export const openZnode = path => open(locationOf(path));
-export const openPast = (path, at) => open(pastLocationOf(path, at));
+export const openPast = (path, at) => open(pastLocationOf(path, { at }));
 
-function open(fragment) {
+export function pastLocationOf(path, choices = {}) {
+  const query = Object.entries(choices).filter(([, value]) => value).map(pair => pair.join("=")).join("&");
+  return locationOf(path, "past") + (query && "?" + query);
+}
+
+export function open(fragment) {
   if (location.hash === fragment) {
     dispatchEvent(new Event("hashchange")); // reloads the view
   } else {
@@ -28,10 +33,16 @@ function open(fragment) {
 export const stayAt = path => history.replaceState(null, "", locationOf(path));
 
 export function current() {
-  const [, view, path, at] = /^#\/(past)(\/.*)\?at=(.*)$/.exec(location.hash) ?? /^#\/(\w+)(\/.*)?$/.exec(location.hash) ?? [];
+  const [, view, path, query] =
+    /^#\/(past)(\/.*)\?((?:at|from|to|each)=.*)$/.exec(location.hash) ?? /^#\/(\w+)(\/.*)?$/.exec(location.hash) ?? [];
+  const choices = query?.split("&").map(pair => pair.split("=").map(decode)) ?? [];
+  return { ...Object.fromEntries(choices), view, path: path && decode(path) };
+}
+
+function decode(text) {
   try {
-    return { view, path: path && decodeURIComponent(path), at: at && decodeURIComponent(at) };
+    return decodeURIComponent(text);
   } catch (strayPercentSign) {
-    return { view, path, at };
+    return text;
   }
 }

@@ -4,6 +4,7 @@ import { $ } from "./text.js";
 
 const STEPS = { ArrowLeft: -1, ArrowRight: 1 };
 
+/** Returns a function that selects the first tab. */
 export function startTabs(list, onSelect) {
   const tabs = [...list.children];
   const select = chosen => tabs.forEach(tab => {
@@ -23,4 +24,5 @@ export function startTabs(list, onSelect) {
     });
   });
   select(tabs[0]);
+  return () => select(tabs[0]);
 }

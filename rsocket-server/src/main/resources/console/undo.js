@@ -1,11 +1,15 @@
-// The bar that offers to undo the last delete or revert, and the requests that plan and apply a revert.
+// The bar that reports the last change and offers to undo it, and the requests that plan and apply a revert.
 
-import { change, get, UNREACHABLE } from "./peer.js";
+import { change, CONFLICT, get, UNREACHABLE } from "./peer.js";
 import { openPast } from "./route.js";
 import { $, escapeInvisible, reporting } from "./text.js";
+import { pointBefore } from "./units.js";
 
 /** Longer than the peer's limits on planning and applying a revert together. */
 const REVERT_TIMEOUT_MILLIS = 640_000;
+
+/** More than a plan of the admin port can hold, so that a preview lists every znode. */
+const STEPS_MAX = 100_000;
 
 let offered = null; // the path that the bar refers to, the point before the change, and the change's last zxid
 let queue = Promise.resolve();
@@ -22,21 +26,24 @@ export function inTurn(request) {
   return result;
 }
 
-export const preview = parameters => inTurn(() => get("revert", parameters));
+export const pointBeforeDeletion = deletion => pointBefore(deletion.split("-")[0]);
 
-/** Applies a previewed revert, and offers to undo as much of it as was applied. */
-export async function apply(parameters, { path, code }, message) {
-  try {
-    const { before, zxid } = await inTurn(() => change("POST", "revert", { ...parameters, code }, undefined, REVERT_TIMEOUT_MILLIS));
-    offer(message, path, before, zxid);
-  } catch (error) {
-    if (error.details?.before) {
-      offer(`The revert of ${path} stopped before it was complete.`, path, error.details.before, error.details.zxid);
-    } else if (error.status === UNREACHABLE) {
-      offer(`The peer did not answer, so the revert of ${path} may or may not have been applied. A new preview shows what is left.`);
-    }
-    throw error;
+const preview = parameters => inTurn(() => get("revert", parameters));
+
+/** Previews a revert with all its steps. `skip` has the znodes to leave as they are. */
+export const previewAll = (parameters, skip) => change("POST", "revert", { ...parameters, preview: 1, limit: STEPS_MAX }, skip.join("\n"));
+
+/** Applies a previewed revert. Resolves to the peer's reply, which has a `failure` if the revert was refused or has stopped. */
+export function apply(parameters, code, skip = []) {
+  return inTurn(() => change("POST", "revert", { ...parameters, code }, skip.join("\n"), REVERT_TIMEOUT_MILLIS))
+    .catch(error => ({ ...error.details, failure: explain(error, parameters) }));
+}
+
+function explain({ status, message }, { path, partial }) {
+  if (status === UNREACHABLE) {
+    return `The peer did not answer, so the revert of ${path} may or may not have been applied. A new preview shows what is left.`;
   }
+  return status === CONFLICT && !partial ? `${message}. Tick Partial to revert beside running writers.` : message;
 }
 
 /**
@@ -59,7 +66,7 @@ export function dismiss() {
 
 /**
  * Undoes the change at once if the revert is exact and touches nothing else. If another client has changed the subtree
- * since, or the plan has notes or fails, the user gets the preview instead.
+ * since, or the plan has notes or fails, the user gets the review instead.
  */
 async function undo() {
   const { path, before, last, deletion } = offered;
@@ -69,11 +76,14 @@ async function undo() {
     // The order matters: a change after the second preview makes the first one's code invalid.
     const plan = await preview({ path, ...target }).catch(() => null);
     const since = plan && last && await preview({ path, at: last }).catch(() => null);
-    if (since?.transactions === 0 && plan.transactions > 0 && plan.noteCount === 0 && (!deletion || plan.warnings.length === 0)) {
-      await apply({ path, ...target }, plan, `Undone: ${path} is as it was before.`);
+    if (since?.transactions === 0 && plan.transactions > 0 && plan.noteCount === 0 && plan.leftOutCount === 0 && (!deletion || plan.warnings.length === 0)) {
+      const { failure, leftOutCount, before: beforeUndo, zxid } = await apply({ path, ...target }, plan.code);
+      if (beforeUndo) {
+        offer(failure || leftOutCount > 0 ? `The undo of ${path} is not complete.` : `Undone: ${path} is as it was before.`, path, beforeUndo, zxid);
+      }
+      $("undo-error").textContent = escapeInvisible(failure ?? "");
       dispatchEvent(new Event("hashchange")); // reloads the view
     } else {
-      $("undo-error").textContent = "This cannot be undone in one step. Check the preview in the Undo view.";
       openPast(path, deletion ?? before);
     }
   } finally {

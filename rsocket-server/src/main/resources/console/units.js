@@ -16,15 +16,13 @@ export function time(millis) {
   return `${date.toLocaleDateString([], { year, month: "short", day: "numeric" })}, ${clock(millis)}`;
 }
 
-const ZXID = /^(\d+):(\d+)$/;
-
-/** Describes a point in time, which is a zxid or an ISO 8601 time. */
-export function describePoint(at) {
-  if (ZXID.test(at) || /^0x/i.test(at)) {
-    return `zxid ${at}`;
-  }
-  return /^\d{4}-/.test(at) && Date.parse(at) >= 0 ? time(Date.parse(at)) : at;
+/** Formats a time as the value of a datetime-local field. Anything else gives an empty value. */
+export function localInput(text) {
+  const date = new Date(/^\d{4}-/.test(text) ? text : NaN);
+  return Number.isNaN(date.getTime()) ? "" : new Date(date - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 }
+
+const ZXID = /^(\d+):(\d+)$/;
 
 /** Returns the point just before a transaction. */
 export const pointBefore = zxid => zxid.replace(ZXID, (all, epoch, counter) => `${epoch}:${counter - 1}`);

@@ -9,7 +9,7 @@ import * as history from "./history.js";
 import * as holders from "./holders.js";
 import { change, CONFLICT, ifUnchanged, NOT_FOUND } from "./peer.js";
 import { remove } from "./remove.js";
-import { openBeforeDeletion } from "./revert.js";
+import { openBeforeDeletion } from "./review.js";
 import { linkTo, openZnode, parentOf, pastLocationOf } from "./route.js";
 import * as stat from "./stat.js";
 import { startTabs } from "./tabs.js";
@@ -271,9 +271,10 @@ async function upload() {
 
 async function write(znode, bytes) {
   const { path } = znode;
+  const typed = editor.text;
   for (let known = znode; ;) {
     try {
-      return await put(known, bytes);
+      return await put(known, bytes, typed);
     } catch (error) {
       if (error.status !== CONFLICT) {
         throw error;
@@ -287,9 +288,8 @@ async function write(znode, bytes) {
   }
 }
 
-/** Writes a value. Text that is typed during the request stays in the editor, as an edit of the written version. */
-async function put(known, bytes) {
-  const typed = editor.text;
+/** Writes a value. If the editor's text is no longer `typed` by then, it stays, as an edit of the written version. */
+async function put(known, bytes, typed) {
   saving = true;
   updateButtons();
   try {
@@ -315,7 +315,7 @@ async function restore(path, zxid) {
   const known = loaded;
   const value = await history.valueAt(path, zxid);
   if (await confirmDialog(`Set ${path} to this value?`, "Restore", preview(value)) && await mayReplace(known, decode(value, true) ?? "")) {
-    await put(known, value);
+    await put(known, value, editor.text);
   }
 }
 

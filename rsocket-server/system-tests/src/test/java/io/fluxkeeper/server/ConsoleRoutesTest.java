@@ -25,7 +25,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -298,6 +300,28 @@ class ConsoleRoutesTest {
         assertThat(page.headers().firstValue("Content-Type")).hasValue("text/html; charset=utf-8");
         assertThat(page.headers().firstValue("Content-Security-Policy"))
                 .hasValueSatisfying(policy -> assertThat(policy).contains("default-src 'none'", "script-src 'self'"));
+    }
+
+    @Test
+    void everyFileThatTheConsoleLoadsIsServedByThePeer() throws Exception {
+        Pattern reference =
+                Pattern.compile("(?:src|href)=\"([^#\"]+\\.(?:js|css))\"|(?:from |new URL\\()\"([^\"]+\\.js)\"");
+        URI page = URI.create("http://" + server.adminAddress().orElseThrow() + "/console");
+        List<URI> files = new ArrayList<>(List.of(page));
+        for (int next = 0; next < files.size(); next++) {
+            URI file = files.get(next);
+            assertThat(file.getAuthority()).isEqualTo(page.getAuthority());
+            HttpResponse<String> response =
+                    HTTP.send(HttpRequest.newBuilder(file).build(), BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(file.getPath()).isEqualTo(200);
+            reference
+                    .matcher(response.body())
+                    .results()
+                    .map(found -> file.resolve(found.group(found.group(1) == null ? 2 : 1)))
+                    .filter(found -> !files.contains(found))
+                    .forEach(files::add);
+        }
+        assertThat(files).map(URI::getPath).contains("/console/stream-worker.js", "/console/diff/diff.min.js");
     }
 
     @ParameterizedTest

@@ -425,6 +425,17 @@ class ConsoleIT {
         browser.awaitText("#version", "version 3");
         assertThat(value("/slow")).isEqualTo("first and second");
 
+        edit("#value", "third");
+        set("/slow", "theirs");
+        holdResponses("PUT", "znode");
+        browser.click("#save");
+        edit("#value", "third and fourth");
+        releaseResponses();
+        confirm("Overwrite this?");
+        browser.awaitText("#version", "version 5");
+        assertThat(typed()).isEqualTo("third and fourth");
+        browser.click("#undo");
+
         tab("access");
         browser.click("#acl [value=d]");
         holdResponses("PUT", "acl");
@@ -790,6 +801,8 @@ class ConsoleIT {
                 "peak",
                 "znodes",
                 "user:anna:cdrwa",
+                "past",
+                "reaches back to",
                 "peers",
                 "semanticsVersion",
                 "clients",
@@ -979,7 +992,6 @@ class ConsoleIT {
         browser.click("#undo-change");
         browser.awaitText("#plan", "delete 1,103 znodes");
         assertThat(value("/obsolete/newer")).isEqualTo("by another client");
-        browser.click("#dismiss");
     }
 
     private static int childCount(String path) {
@@ -991,35 +1003,172 @@ class ConsoleIT {
                 .numChildren();
     }
 
-    private static void awaitPlan(String text) throws IOException, InterruptedException {
-        browser.awaitText("#plan", text);
+    private static void revert(String plan, String result) throws IOException, InterruptedException {
+        browser.awaitText("#plan", plan);
         browser.click("#revert");
-        confirm(text);
-        browser.awaitText("#done-text", "Reverted");
-        browser.awaitText("#plan", "nothing to revert");
+        confirm(plan);
+        browser.awaitText("#result-title", result);
+    }
+
+    /** Clicks the first button of the timeline's latest row for the path, once that row has the text. */
+    private static void review(String path, String text) throws IOException, InterruptedException {
+        String row = "#timeline:not([inert]) #events [data-path='" + path + "']";
+        browser.awaitText(row, text);
+        browser.click(row + " .button");
+    }
+
+    private static void assertInView(String selector) throws IOException, InterruptedException {
+        assertThat(browser.run("""
+                        const element = document.querySelector(arguments[0]), box = element.getBoundingClientRect();
+                        return element.contains(document.elementFromPoint(box.left + box.width / 2, box.bottom - 2));
+                        """, selector).asBoolean())
+                .as("%s is in view", selector)
+                .isTrue();
+    }
+
+    private static FluxkeeperClient clientNamed(String name) {
+        return clientOfShownPeer()
+                .authenticate("digest", name + ":secret")
+                .connect()
+                .block(SOON);
+    }
+
+    /** Rewrites the first children of the parent until it is disposed of. */
+    private static Disposable keepWriting(String parent, int children) {
+        return Flux.interval(Duration.ofMillis(10))
+                .onBackpressureDrop()
+                .concatMap(i -> client.raw().set(parent + "/item-" + i % children, bytes("offset " + i)), 1)
+                .subscribe();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     @Test
-    void aDeletionIsPickedFromTheTimelineAndAPartIsLeftOut() throws Exception {
-        createChildren("/picked/jobs", 5);
+    @Order(2) // so that the timeline of the whole tree has no rows of other tests
+    void twoAccidentsInABusyEnsembleAreFoundAndUndoneWithinTenClicks() throws Exception {
+        String good = "host=db-1\r\npool=50\r\n";
+        createChildren("/offsets", 30);
+        createChildren("/store/tenants", 1_500);
+        set("/store/config", good);
+        FluxkeeperClient deploy = clientNamed("deploy-7");
+        Disposable busy = keepWriting("/offsets", 30);
+        try {
+            deploy.raw().set("/store/config", bytes("host=db-1\r\npool=5\r\n")).block(SOON);
+            deploy.raw().deleteSubtree("/store/tenants").blockLast(SOON);
+            browser.run("location.hash = '#/past/'; window.clicks = 1; addEventListener('click', () => clicks++)");
+
+            browser.awaitText("#events", "1,501 znodes deleted by digest:deploy-7");
+            assertThatItFits("timeline", 1200);
+            review("/store/tenants", "1,501 znodes deleted");
+            browser.awaitText("#step-count", "1,501 of 1,501 znodes selected");
+            assertThat(browser.text("#past-title")).isEqualTo("Undelete /store/tenants");
+            assertInView("#revert");
+            revert("create 1,501 znodes", "Undeleted /store/tenants");
+
+            browser.click("#result-back");
+            review("/store/config", "1 change by digest:deploy-7");
+            browser.awaitText("#steps ins mark", "50");
+            assertThat(browser.text("#steps del")).isEqualTo("pool=5");
+            assertThat(browser.text("#steps")).contains("host=db-1\n").doesNotContain("\\u000");
+            assertThat(browser.text("#past-title")).matches("Revert /store/config to before .*\\d\\d:\\d\\d:\\d\\d");
+            revert("update 1 znode", "Reverted /store/config");
+        } finally {
+            busy.dispose();
+            deploy.close().block(SOON);
+        }
+
+        assertThat(browser.run("return clicks").asInt()).isLessThanOrEqualTo(10);
+        assertThat(childCount("/store/tenants")).isEqualTo(1_500);
+        assertThat(value("/store/config")).isEqualTo(good);
+    }
+
+    @Test
+    void theChartAndTheFieldsNarrowTheTimeline() throws Exception {
+        createChildren("/narrowed/a", 2);
+        createChildren("/narrowed/b", 3);
+        client.raw().deleteSubtree("/narrowed/a").blockLast(SOON);
+        client.raw().deleteSubtree("/narrowed/b").blockLast(SOON);
+        view("past");
+        browser.type("#past-path", "narrowed/b/" + ENTER);
+        browser.awaitText("#past-reach", "The past of /narrowed/b reaches");
+        assertThat(browser.text("#events")).contains("4 znodes deleted").doesNotContain("/narrowed/a");
+
+        browser.click("#deletes-plot .u-over");
+        awaitElement("#past-custom:not([hidden])");
+        assertThat(browser.run("return location.hash").asText()).startsWith("#/past/narrowed/b?from=2");
+
+        browser.run("location.hash = '#/past/narrowed?to=2001-01-01T00:00:00Z'");
+        browser.awaitText("#events", "No deletion or change is kept");
+        browser.click("#past-window [value='15m']");
+        browser.awaitText("#events", "/narrowed");
+    }
+
+    @Test
+    void anyOfManyZnodesIsUntickedAndTheResultRestoresWhatWasLeftOut() throws Exception {
+        createChildren("/picked/jobs", 150);
         client.raw().deleteSubtree("/picked/jobs").blockLast(SOON);
+        set("/picked/jobs", "");
+        set("/picked/jobs/item-1", "default");
         set("/picked/newer", "work");
         browser.run("location.hash = '#/past/picked'");
-        browser.awaitText("#events", "6 znodes deleted");
-        browser.photograph(PICTURES.resolve("timeline.png"));
-        browser.click("#events button[aria-label^='Undelete']");
-        browser.awaitText("#plan", "create 6 znodes");
-        browser.type("#except", "/picked/jobs/item-1");
-        browser.click("#past-title");
-        browser.awaitText("#plan-notes", "/picked/jobs/item-1: it is left out");
+        review("/picked/jobs", "151 znodes deleted");
+        browser.awaitText("#plan", "create 149 znodes");
+        browser.type("#step-filter", "item-99");
+        browser.click("#steps [data-path='/picked/jobs/item-99'] input");
+        revert("create 148 znodes", "Partly undeleted /picked/jobs");
+        browser.awaitText("#left-out", "/picked/jobs/item-99");
+        browser.awaitText("#left-out", "Overwrite restores it");
         browser.photograph(PICTURES.resolve("left-out.png"));
-        browser.click("#revert");
-        confirm("create 5 znodes");
-        browser.awaitText("#done-text", "Partly reverted");
+        assertThat(childCount("/picked/jobs")).isEqualTo(149);
 
-        assertThat(childCount("/picked/jobs")).isEqualTo(4);
+        browser.click("#restore-rest");
+        revert("create 1 znode and update", "Undeleted /picked/jobs");
+
+        assertThat(childCount("/picked/jobs")).isEqualTo(150);
+        assertThat(client.raw().get("/picked/jobs/item-1").block(SOON).stat().dataLength())
+                .isZero();
         assertThat(value("/picked/newer")).isEqualTo("work");
-        browser.click("#dismiss");
+    }
+
+    @Test
+    void withPartialARevertBesideARunningWriterSucceeds() throws Exception {
+        createChildren("/beside", 120);
+        set("/beside/config", "good");
+        String good =
+                client.raw().get("/beside/config").block(SOON).stat().mzxid().toString();
+        set("/beside/config", "bad");
+        for (int i = 0; i < 20; i++) {
+            set("/beside/item-" + (100 + i), "bad");
+        }
+        Disposable writer = keepWriting("/beside", 1);
+        try {
+            await().atMost(SOON)
+                    .until(() -> client.raw()
+                                    .get("/beside/item-0")
+                                    .block(SOON)
+                                    .stat()
+                                    .version()
+                            > 0);
+            browser.run("location.hash = '#/past/beside?at=' + arguments[0]", good);
+            browser.awaitText("#plan", "update 22 znodes");
+            browser.click("#revert");
+            set("/beside/item-0", "after the preview");
+            confirm("Revert /beside");
+            browser.awaitText("#revert-error", "Tick Partial");
+            assertInView("#revert-error");
+
+            browser.click("#partial");
+            browser.awaitText("#plan", "update 22 znodes");
+            set("/beside/item-0", "after the preview");
+            revert("update 22 znodes", "Partly reverted /beside");
+        } finally {
+            writer.dispose();
+        }
+        browser.awaitText("#left-out", "changed since the preview");
+        client.raw().sync().block(SOON);
+        assertThat(value("/beside/config")).isEqualTo("good");
     }
 
     @Test
@@ -1035,7 +1184,7 @@ class ConsoleIT {
         browser.awaitText("#gone", "Restore this znode");
         browser.click("#restore-deleted");
         browser.awaitText("#events", "may have begun earlier");
-        browser.click("#events button[aria-label^='Undelete with']");
+        browser.click("#events [aria-label^='Review with the earlier']");
         browser.awaitText("#plan", "create 6 znodes");
     }
 
@@ -1046,8 +1195,8 @@ class ConsoleIT {
         createChildren("/twice", 1);
         client.raw().deleteSubtree("/twice").blockLast(SOON);
         browser.run("location.hash = '#/past/twice'");
-        browser.awaitText("#events", "6 znodes deleted, 4 still missing");
-        browser.click("#events button[aria-label^='Undelete']");
+        browser.awaitText("#events", "4 still missing");
+        review("/twice", "2 znodes deleted");
         browser.awaitText("#plan", "create 2 znodes");
         browser.awaitText("#plan-warnings", "leaves out 4 znodes");
     }
@@ -1074,16 +1223,17 @@ class ConsoleIT {
         view("znodes");
         tab("content");
         browser.click("#restore-deleted");
-        awaitPlan("create 34 znodes");
+        revert("create 34 znodes", "Undeleted /lost/config");
 
         assertThat(childCount("/lost/config")).isEqualTo(33);
+        String undoOfTheRevert = browser.run("return document.getElementById('undo-revert').hash")
+                .asText();
         browser.run("location.hash = '#/znodes/lost/config/item-7'");
         browser.awaitText("#path", "item-7");
         tab("access");
         browser.awaitText("#acl-summary", "user:anna:cdrwa");
-        browser.click("#undo-change");
-        browser.awaitText("#news", "has been deleted");
-        browser.click("#dismiss");
+        browser.run("location.hash = arguments[0]", undoOfTheRevert);
+        revert("delete 34 znodes", "Reverted /lost/config");
     }
 
     @Test
@@ -1100,45 +1250,58 @@ class ConsoleIT {
         choose("/site");
         browser.click("#to-past");
         browser.awaitText("#past-reach", "The past of /site reaches back to");
+        browser.click("#choose-point");
         browser.click("#earliest");
-        browser.awaitText("#past-tree", "/site did not exist then");
+        browser.awaitText("#plan-warnings", "/site did not exist at that point");
+        browser.click("#to-timeline");
+        browser.click("#choose-point");
         browser.run("document.getElementById('past-time').value = '2001-01-01T00:00'");
         browser.click("#past-time-form button");
-        browser.awaitText("#past-error", "reaches back only to");
+        browser.awaitText("#plan-error", "the earliest");
+        assertInView("#plan-error");
 
+        browser.click("#to-timeline");
+        browser.click("#choose-point");
         browser.type("#past-zxid", good + ENTER);
-        browser.awaitText("#plan-notes", "/site/limits: its old ACL is not restored");
-        browser.awaitText("#past-changes", markup + " deleted");
-        browser.awaitText("#past-changes", "value and ACL changed");
-        unfold("#past-changes [data-path='/site/limits']");
-        browser.awaitText("#past-changes .sides > :first-child", "<b>old</b>\\u202e");
-        browser.awaitText("#past-changes .sides > :last-child", "new");
+        String limits = "#steps [data-path='/site/limits']";
+        browser.awaitText(limits, "its old ACL is not restored");
+        browser.awaitText(limits + " ins", "<b>old</b>\\u202e");
+        browser.awaitText(limits + " del", "new");
+        browser.awaitText(limits, "ACL world:anyone:cdrwa");
+        browser.awaitText("#steps", markup);
+        try {
+            assertThatItFits("undo", 1200);
+            browser.resize(360, 700);
+            assertThatItFits("phone-undo", 360);
+            assertInView("#revert");
+        } finally {
+            browser.resize(1200, 800);
+        }
+        tab("past-tree");
         browser.awaitText("#past-tree", "<img src=x>");
         unfold("#past-tree li:first-child details");
         browser.awaitText("#past-tree", "gone");
         assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
                         .asInt())
                 .isZero();
-        try {
-            browser.resize(1200, 1100);
-            assertThatItFits("undo", 1200);
-            browser.resize(360, 1900);
-            assertThatItFits("phone-undo", 360);
-        } finally {
-            browser.resize(1200, 800);
-        }
 
         set("/site/late", "");
+        set("/site/queue", "");
         browser.click("#revert");
         confirm("create 1 znode and update 1 znode");
         browser.awaitText("#revert-error", "has changed since the preview");
+        browser.awaitText("#plan", "delete 2 znodes");
+        tab("exceptions");
+        browser.type("#except", "/site/queue");
+        browser.click("#past-title");
         browser.awaitText("#plan", "delete 1 znode");
         browser.click("#reopen");
-        awaitPlan("delete 1 znode");
-        assertThat(childCount("/site")).isEqualTo(2);
+        revert("delete 1 znode", "Partly reverted /site");
+        assertThat(childCount("/site")).isEqualTo(3);
         assertThat(value("/site/limits")).isEqualTo("<b>old</b>\u202e");
         set("/site/limits", "writable again");
 
+        browser.click("#result-back");
         browser.click("#purge");
         browser.press("/site");
         browser.awaitText("#purge-effects", "at and below /site");
@@ -1483,14 +1646,15 @@ class ConsoleIT {
             view("past");
             browser.type("#past-path", "outage/" + ENTER);
             browser.awaitText("#past-reach", "The past of /outage reaches back to");
+            browser.click("#choose-point");
             browser.type("#past-zxid", good + ENTER);
             browser.awaitText("#plan", "update 1 znode");
             browser.click("#revert");
 
             single.kill(peer).block(SOON);
             confirm("Revert /outage");
-            browser.awaitText("#done-text", "may or may not have been applied");
-            browser.awaitText("#past-error", "cannot be reached");
+            browser.awaitText("#revert-error", "may or may not have been applied");
+            browser.awaitText("#plan-error", "cannot be reached");
             single.restart(peer).block(SOON);
 
             browser.awaitText("#plan", "update 1 znode");

@@ -1,0 +1,181 @@
+// The second step of an undo: previews the revert of a subtree, and applies it. The list, the summary and the button
+// always belong to the same preview, so every choice asks the peer for a new one.
+
+import { confirmDialog } from "./dialog.js";
+import * as pasttree from "./pasttree.js";
+import { get, NOT_FOUND } from "./peer.js";
+import { absolute, current, openPast, parentOf } from "./route.js";
+import * as steps from "./steps.js";
+import * as story from "./story.js";
+import { startTabs } from "./tabs.js";
+import { $, createElement, escapeInvisible, reporting } from "./text.js";
+import * as undo from "./undo.js";
+import { counted, number } from "./units.js";
+
+/** In place of a point, the URL may have the zxids of a deletion. */
+const DELETION = /^\d+:\d+-\d+:\d+$/;
+const OPTIONS = ["partial", "reopen", "overwrite"];
+const ACTIONS = { CREATE: "create", UPDATE: "update", DELETE: "delete", REPLACE: "replace" };
+
+let subject = null; // the route's path and point, and a promise of their description
+let previewed = null; // the latest request, and its `plan` once that is shown
+let nextOptions = []; // the options that the next review starts with
+let onResult = null;
+let selectFirstTab = null;
+
+export function start(showResult) {
+  onResult = showResult;
+  steps.start(preview);
+  selectFirstTab = startTabs($("review-tabs"), showTree);
+  [...OPTIONS, "except"].forEach(id => $(id).addEventListener("change", preview));
+  $("preview-again").addEventListener("click", preview);
+  $("revert").addEventListener("click", revert);
+  $("restore-parent").addEventListener("click", reporting("revert-error", () => openBeforeDeletion(parentOf(subject.path))));
+}
+
+/** Opens a review with these options ticked. They never come from the URL, because they are decided for each revert. */
+export function openWith(path, at, options) {
+  nextOptions = options;
+  openPast(path, at);
+}
+
+export function show({ path, at }) {
+  const isDeletion = DELETION.test(at);
+  const verb = isDeletion ? "Undelete" : "Revert";
+  const shown = subject = { path, at, isDeletion, verb, description: story.describe(path, at, isDeletion) };
+  const showTitle = ({ title, cause }) => {
+    $("past-title").textContent = escapeInvisible(`${verb} ${title}`);
+    $("past-cause").textContent = escapeInvisible(cause);
+  };
+  showTitle({ title: path, cause: "" });
+  shown.description.then(description => subject === shown && showTitle(description));
+  OPTIONS.forEach(id => ($(id).checked = nextOptions.includes(id)));
+  nextOptions = [];
+  $("overwrite").parentElement.hidden = !isDeletion;
+  $("except").value = "";
+  $("revert").textContent = verb + " …";
+  $("plan-warnings").replaceChildren();
+  steps.clear();
+  selectFirstTab();
+  preview();
+}
+
+export function retry() {
+  if ($("plan-error").textContent) {
+    plan();
+  }
+}
+
+function showTree() {
+  if (!$("past-tree").hidden) {
+    pasttree.show(subject.path, subject.isDeletion ? undo.pointBeforeDeletion(subject.at) : subject.at);
+  }
+}
+
+function preview() {
+  $("revert-error").textContent = "";
+  return plan();
+}
+
+async function plan() {
+  const { path, at, isDeletion, description } = subject;
+  const request = previewed = {
+    skip: steps.skipped(),
+    parameters: {
+      path,
+      [isDeletion ? "deletion" : "at"]: at,
+      ...Object.fromEntries(OPTIONS.filter(id => $(id).checked).map(id => [id, 1])),
+      except: $("except").value.split("\n").filter(Boolean).map(absolute),
+    },
+  };
+  $("revert").disabled = $("restore-parent").hidden = true;
+  $("plan").replaceChildren(createElement("span", "Planning …", { class: "loading" }));
+  $("plan-error").textContent = "";
+  try {
+    const planned = await undo.inTurn(() => previewed === request && undo.previewAll(request.parameters, request.skip));
+    const { warnings } = await description;
+    if (previewed === request) {
+      request.plan = { ...planned, warnings: [...planned.warnings, ...warnings] };
+      showPlan(request.plan);
+    }
+  } catch (error) {
+    if (previewed === request) {
+      $("plan").textContent = "";
+      $("plan-error").textContent = escapeInvisible(error.message);
+      $("restore-parent").hidden = error.status !== NOT_FOUND;
+      steps.showFailure();
+    }
+  }
+}
+
+function showPlan(planned) {
+  const { path, steps: [first] } = planned;
+  if (first?.path === path && first.action === "DELETE") {
+    planned.warnings.unshift(`${path} did not exist at that point, so it is deleted with all its descendants`);
+  }
+  $("plan").textContent = summary(planned);
+  $("plan-warnings").replaceChildren(...planned.warnings.map(warning => createElement("li", `Warning: ${warning}.`, { class: "notice" })));
+  $("revert").disabled = planned.transactions === 0;
+  steps.show(planned);
+}
+
+function summary({ counts, transactions, leftOutCount }) {
+  if (transactions === 0) {
+    return leftOutCount > 0 ? "Everything that differs is left out." : "There is nothing to revert.";
+  }
+  return `This will ${listWrites(counts, "")}, `
+    + (transactions === 1 ? "in one transaction." : `in ${number(transactions)} transactions. Clients can see the states in between.`)
+    + (leftOutCount > 0 ? ` It leaves out ${counted(leftOutCount, "znode")}.` : "");
+}
+
+const listWrites = (counts, ending) => new Intl.ListFormat("en").format(Object.entries(ACTIONS)
+  .filter(([action]) => counts[action] > 0).map(([action, verb]) => `${verb}${ending} ${counted(counts[action], "znode")}`));
+
+async function revert() {
+  const reverted = subject;
+  const { parameters, skip, plan: confirmed } = previewed;
+  const { path, at, verb, isDeletion } = reverted;
+  const { title } = await reverted.description;
+  const question = [
+    `${verb} ${title}? ${summary(confirmed)}`,
+    parameters.reopen && "Old ACLs are restored exactly, even where that grants access that was taken away since.",
+    parameters.overwrite && "Znodes that were created again are overwritten.",
+    ...confirmed.warnings.map(warning => `Warning: ${warning}.`),
+  ].filter(Boolean).join(" ");
+  if (!await confirmDialog(question, verb, null, { destructive: !isDeletion || Boolean(parameters.overwrite) })) {
+    return;
+  }
+  const isStillShown = () => subject === reverted && current().view === "past" && !$("review").hidden;
+  if (isStillShown()) {
+    $("review").inert = true;
+    $("revert-error").textContent = "";
+    $("plan").replaceChildren(createElement("span", "Reverting …", { class: "loading" }));
+  }
+  // An age would name a later point by now, so the preview's point is sent.
+  const outcome = await undo.apply({ ...parameters, ...!isDeletion && { at: confirmed.at } }, confirmed.code, skip);
+  $("review").inert = false;
+  const headline = outcome.failure ? `The revert of ${path} stopped before it was complete`
+    : `${outcome.leftOutCount > 0 ? "Partly " + verb.toLowerCase() : verb}${isDeletion ? "d" : "ed"} ${title}`;
+  if (!isStillShown()) {
+    undo.offer(outcome.failure ?? headline + ".", outcome.before ? path : undefined, outcome.before, outcome.zxid);
+  } else if (outcome.failure && !outcome.before) {
+    $("revert-error").textContent = escapeInvisible(outcome.failure);
+    await plan();
+  } else {
+    const options = OPTIONS.filter(id => parameters[id]);
+    // Only a revert that is neither partial nor stopped is known to have made all the preview's writes.
+    const writes = !parameters.partial && !outcome.failure && listWrites(confirmed.counts, "d");
+    onResult({ ...outcome, headline, writes, path, at: isDeletion ? at : confirmed.at, options });
+  }
+}
+
+/**
+ * Opens the review that restores a deleted subtree. The peer finds all transactions of the delete, because the
+ * transaction that deleted the znode itself, `zxid`, may be only the last of many. If its start is in doubt, the
+ * timeline opens, for the user to pick.
+ */
+export async function openBeforeDeletion(path, zxid) {
+  const { deletion } = await undo.inTurn(() => get("deletion", zxid ? { path, zxid } : { path }))
+    .catch(error => (error.details?.extended ? {} : Promise.reject(error)));
+  openPast(path, deletion);
+}
