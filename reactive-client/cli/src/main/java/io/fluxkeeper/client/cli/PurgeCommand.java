@@ -7,6 +7,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @Command(
@@ -48,7 +49,7 @@ final class PurgeCommand extends ServiceCommand {
         Console console = environment().console();
         if (!force && !hasTrace(service)) {
             console.printError("nothing was purged: " + path
-                    + " does not exist, is not in the change log, and did not exist when its past begins."
+                    + " does not exist, and is in neither the change log nor the undo log."
                     + " Check the spelling, or pass --force");
             return Cli.REFUSED;
         }
@@ -79,12 +80,11 @@ final class PurgeCommand extends ServiceCommand {
         Mono<Boolean> inHistory = client.at(path.value())
                 .history(null, 1)
                 .map(history -> !history.revisions().isEmpty());
-        Mono<Boolean> atFirst = client.pastReach(path.value())
-                .flatMap(reach -> client.asOf(reach.zxid()).get(path.value()))
-                .hasElement();
+        // Whatever is missing now and can be read in the past has been deleted, and the timeline lists that delete.
+        Mono<Boolean> inUndoLog = client.timeline(path.value()).map(events -> !events.isEmpty());
         // If the past cannot be read, the purge itself decides whether it is allowed.
-        return service.awaitEnd(inHistory
-                .flatMap(found -> found ? Mono.just(true) : atFirst)
+        return service.awaitEnd(Flux.concat(client.raw().exists(path.value()).hasElement(), inHistory, inUndoLog)
+                .hasElement(true)
                 .onErrorReturn(FluxkeeperException.class, true));
     }
 }

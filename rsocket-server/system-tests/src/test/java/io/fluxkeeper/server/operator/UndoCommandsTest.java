@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** The commands that read, revert and purge the past, and {@code setacl -R}. */
@@ -374,6 +376,20 @@ class UndoCommandsTest {
         assertThat(ok("history", "/leak").err()).endsWith(reach);
         assertThat(ok("get", "--at", find("back to (\\S+)", reach), "/leak/key").lines())
                 .containsExactly("replaced");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/forgotten/key", "/forgotten"})
+    void aPurgeFindsADeletedSecretThatHasLeftTheChangeLog(String purged) {
+        put("/unrelated", "");
+        String then = put("/forgotten/key", "hunter2");
+        ok("delete", "-r", "/forgotten");
+        ok(operator, "purge", "/unrelated", "--yes"); // empties the change log
+        assertThat(ok("get", "--at", then, "/forgotten/key").lines()).containsExactly("hunter2");
+
+        ok(operator, "purge", purged, "--yes");
+
+        fails(1, "no readable value", "get", "--at", then, "/forgotten/key");
     }
 
     @Test
