@@ -11,6 +11,7 @@ import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.released.ReleasedData;
 import io.fluxkeeper.core.released.StateText;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -99,6 +101,49 @@ class ReleasedEnsembleTest {
         }
     }
 
+    /** The other test reverts the recorded accident at the release's own semantics version. */
+    @ParameterizedTest
+    @ValueSource(strings = {"eeaf1c72", "7aff75e6"})
+    void theStoredPastOutlastsTheRaiseToTheNewestVersion(String commit, @TempDir Path directory) throws Exception {
+        ReleasedData released = new ReleasedData(commit, Algorithm.ZAB, "");
+        released.unpack(directory);
+        ports = TestPorts.take(2 * ReleasedData.PEERS);
+        try {
+            start(released, directory);
+            FluxkeeperClient client = connect();
+            Zxid beforeRaise = client.raw()
+                    .set("/config/null", "old".getBytes(UTF_8))
+                    .block(SOON)
+                    .zxid();
+            raiseToTheNewestVersion(client);
+            client.raw().set("/config/null", "new".getBytes(UTF_8)).block(SOON);
+            client.close().block(SOON);
+            Flux.fromIterable(peers).flatMap(FluxkeeperServer::stop).blockLast(SOON);
+
+            start(released, directory);
+            FluxkeeperClient again = addressed().connect().block(SOON);
+
+            assertThat(again.asOf(beforeRaise).get("/config/null").block(SOON).text())
+                    .isEqualTo("old");
+            assertThat(again.timeline("/unfinished/past/deleted").block(SOON))
+                    .anyMatch(event -> event.deletion() && event.count() == 201);
+            assertThat(UNFINISHED + Unfinished.goOn("past", again))
+                    .contains("200 restored")
+                    .isIn(said(released, true));
+            again.close().block(SOON);
+        } finally {
+            Flux.fromIterable(peers).flatMap(FluxkeeperServer::kill).blockLast(SOON);
+            TestPorts.giveBack(ports);
+        }
+    }
+
+    private static void raiseToTheNewestVersion(FluxkeeperClient operator) {
+        Map<String, Long> newest = Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known());
+        await().atMost(SOON) // until the leader is connected to all peers
+                .ignoreExceptionsInstanceOf(BadRequestException.class)
+                .until(() -> operator.admin().changeSettings(newest).block(SOON) != null);
+    }
+
     /**
      * Saves a znode as the console does. Before semantics version 4, the czxid check cannot use a condition.
      *
@@ -121,10 +166,7 @@ class ReleasedEnsembleTest {
     private void goesOnWithAclsEnforced(FluxkeeperClient operator, ReleasedData released) throws IOException {
         assertThat(refusedToStranger()).as("on trial").isEmpty();
 
-        Map<String, Long> newest = Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known());
-        await().atMost(SOON) // until the leader is connected to all peers
-                .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> operator.admin().changeSettings(newest).block(SOON) != null);
+        raiseToTheNewestVersion(operator);
         assertThat(refusedToStranger()).as("in the newest version").isEmpty();
 
         operator.admin().changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
