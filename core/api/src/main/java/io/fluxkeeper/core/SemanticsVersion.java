@@ -138,6 +138,15 @@ public final class SemanticsVersion {
     /** Each record of the undo log names the client that replaced or deleted its znode. */
     public static final int UNDO_AUTHORS = 9;
 
+    /** The undo log keeps a busy znode's value that another session replaces, and no busy znode uses up the allowance of the others. */
+    public static final int FAIR_BUSY_VALUES = 9;
+
+    /**
+     * A follower tells its leader how much undo log its disk can afford, if the leader's release supports this version, even if the
+     * ensemble has not activated the version.
+     */
+    public static final int UNDO_DISK_BUDGET = 9;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

@@ -523,6 +523,7 @@ public final class StateMachine {
         if (!tree.isExcerpt()) {
             tree.audit();
         }
+        undo.audit();
         sessions.audit(applied);
         for (SessionId owner : tree.owners()) {
             Invariant.check(sessions.get(owner) != null, "session %s has ended but still owns znodes", owner);

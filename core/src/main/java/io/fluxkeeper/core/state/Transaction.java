@@ -276,7 +276,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** Proposed by the leader when disks are full: drops most of the undo log. Requires {@link SemanticsVersion#UNDO}. */
+    /** Proposed by the leader when a disk cannot afford even the undo records that are in no block: drops most of the undo log. Requires {@link SemanticsVersion#UNDO}. */
     public record ShrinkUndoLog() implements Body {
         @Override
         public <R> R handledBy(Handler<R> handler) {
@@ -285,9 +285,9 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * Proposed by the leader to erase purged records, or to drop a block of which no peer has an intact copy. Requires {@link SemanticsVersion#UNDO}.
+     * Proposed by the leader to erase purged records, or to drop a block that a disk cannot afford or of which no peer has an intact copy. Requires {@link SemanticsVersion#UNDO}.
      *
-     * @param kept the block's row without the purged records; null if the row is lost
+     * @param kept the block's row without the purged records; null to drop the block
      */
     public record ReplaceUndoBlock(String key, byte @Nullable [] kept) implements Body {
         @Override

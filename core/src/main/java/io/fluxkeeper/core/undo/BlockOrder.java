@@ -5,4 +5,7 @@ interface BlockOrder {
     void add(UndoBlock block);
 
     void remove(UndoBlock block);
+
+    /** The weight of the blocks in this index. */
+    long weight();
 }

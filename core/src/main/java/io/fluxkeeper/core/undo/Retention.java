@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.undo;
 
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import java.util.List;
@@ -19,8 +20,8 @@ interface Retention {
     /** The tier of the record of a znode that is replaced now, or deleted if {@code after} is null. */
     Tier tierOf(Horizons horizons, Znode before, @Nullable Znode after, long nowMillis);
 
-    /** Whether to record a value that is overwritten. Counts it against its allowance. */
-    boolean admit(String path, Znode overwritten, Tier tier, long nowMillis);
+    /** Counts an overwritten value against its allowance. Returns the tier in which to record it; null to leave it out. */
+    @Nullable Tier admit(String path, Znode overwritten, Tier tier, Moment now, SessionId session);
 
     /**
      * Seals open records, and drops blocks until the log has this weight.
@@ -28,6 +29,11 @@ interface Retention {
      * @param binding whether the weight is a limit that wins over the promised restore points
      */
     void fitInto(UndoLog log, long weightMax, boolean binding);
+
+    /** Removes a block that the leader has named, because it is lost or a disk cannot afford it. */
+    default void giveUp(UndoLog log, UndoBlock block) {
+        log.drop(block);
+    }
 
     /** The weight of the largest delete that a full log keeps; null if it keeps any. */
     @Nullable Long undoableBytes();

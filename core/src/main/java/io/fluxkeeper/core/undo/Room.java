@@ -2,6 +2,7 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 
 /** The room that the undo log has for the tree's size, and what the current minute's brief values have taken of it. */
@@ -47,6 +48,11 @@ final class Room extends SmallRow {
     /** What the records of all znodes would take. */
     static long weightOf(ZnodeTree tree) {
         return tree.contentBytes() + (long) UndoRecords.OVERHEAD_BYTES * tree.size();
+    }
+
+    /** What a value costs of an allowance. */
+    static long weightOf(String path, Znode overwritten) {
+        return (long) UndoRecords.OVERHEAD_BYTES + path.length() + overwritten.dataLength();
     }
 
     void measure(ZnodeTree tree) {

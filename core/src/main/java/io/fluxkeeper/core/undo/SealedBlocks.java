@@ -1,12 +1,15 @@
 package io.fluxkeeper.core.undo;
 
+import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.store.BlockPlaceholder;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateTable;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -92,6 +95,38 @@ final class SealedBlocks {
         List<UndoBlock> removed = byKey.values().stream().filter(unwanted).toList();
         removed.forEach(this::remove);
         return removed;
+    }
+
+    /** The keys of the oldest blocks that together have this weight, but at most this many. Both numbers must be positive. */
+    List<String> oldest(long weightMin, int countMax) {
+        PriorityQueue<UndoBlock> newestFirst = new PriorityQueue<>(Collections.reverseOrder(UndoBlock::compareAge));
+        long chosenWeight = 0;
+        for (UndoBlock block : byKey.values()) {
+            boolean enough = chosenWeight >= weightMin || newestFirst.size() == countMax;
+            if (enough && UndoBlock.compareAge(block, newestFirst.element()) > 0) {
+                continue;
+            }
+            newestFirst.add(block);
+            chosenWeight += block.weight;
+            while (newestFirst.size() > countMax || chosenWeight - newestFirst.element().weight >= weightMin) {
+                chosenWeight -= newestFirst.remove().weight;
+            }
+        }
+        return newestFirst.stream()
+                .sorted(UndoBlock::compareAge)
+                .map(UndoBlock::key)
+                .toList();
+    }
+
+    /** Visits all blocks, so it is too slow for every transaction. */
+    void audit() {
+        long sum = byKey.values().stream().mapToLong(block -> block.weight).sum();
+        Invariant.check(
+                sum == weight && sum == order.weight(),
+                "the undo blocks weigh %d bytes, but their index has %d and their order %d",
+                sum,
+                weight,
+                order.weight());
     }
 
     int count() {

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import java.util.List;
@@ -36,8 +37,8 @@ final class SubtreeRetention implements Retention {
     }
 
     @Override
-    public boolean admit(String path, Znode overwritten, Tier tier, long nowMillis) {
-        return brief.admit(path, overwritten, nowMillis);
+    public @Nullable Tier admit(String path, Znode overwritten, Tier tier, Moment now, SessionId session) {
+        return brief.admit(path, overwritten, now.timeMillis()) ? tier : null;
     }
 
     @Override

@@ -59,6 +59,11 @@ final class SubtreeShares implements BlockOrder {
         count(directory, -block.weight);
     }
 
+    @Override
+    public long weight() {
+        return root.weight;
+    }
+
     private Directory directoryOf(String label) {
         String path = Labels.directoryOf(label);
         Directory at = root;
@@ -75,6 +80,7 @@ final class SubtreeShares implements BlockOrder {
     /** Adds a weight to a directory and its ancestors, and removes those that become empty. */
     private void count(Directory directory, long weight) {
         directory.ownWeight += weight;
+        root.weight += weight;
         for (Directory at = directory; at.parent != null; at = at.parent) {
             Directory parent = at.parent;
             if (at.weight == 0) {

@@ -92,6 +92,10 @@ public final class TierPaths extends SmallRow {
         changed();
     }
 
+    long droppedUpTo() {
+        return dropped.zxid();
+    }
+
     /** Forgets the labels that a horizon has made unnecessary. */
     void forget(BiPredicate<String, Moment> covered) {
         if (newest.entrySet().removeIf(label -> covered.test(label.getKey(), label.getValue()))) {

@@ -43,6 +43,15 @@ final class TierShares implements BlockOrder {
         older.remove(block);
     }
 
+    @Override
+    public long weight() {
+        return newest.weight + older.weight;
+    }
+
+    boolean isOldestOfItsTier(UndoBlock block) {
+        return Objects.requireNonNull(tiers.get(block.tier)).byAge.lower(block) == null;
+    }
+
     /** Spares as many of the newest blocks as fit this weight. */
     void spare(long weightMax) {
         while (newest.weight > weightMax) {

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import java.util.ArrayList;
@@ -85,8 +86,8 @@ final class TieredRetention implements Retention {
     }
 
     @Override
-    public boolean admit(String path, Znode overwritten, Tier tier, long nowMillis) {
-        return room.admit(tier, (long) UndoRecords.OVERHEAD_BYTES + path.length() + overwritten.dataLength());
+    public @Nullable Tier admit(String path, Znode overwritten, Tier tier, Moment now, SessionId session) {
+        return room.admit(tier, Room.weightOf(path, overwritten)) ? tier : null;
     }
 
     @Override
@@ -102,6 +103,10 @@ final class TieredRetention implements Retention {
             }
             log.evict(victim);
         }
+    }
+
+    boolean isOldestOfItsTier(UndoBlock block) {
+        return shares.isOldestOfItsTier(block);
     }
 
     /** Returns the block to drop next; null if the log fits, or if all that is left is promised. */

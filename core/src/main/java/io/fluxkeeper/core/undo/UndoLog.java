@@ -47,6 +47,8 @@ public final class UndoLog implements TreePlan.Replacements {
     final OpenRecords open;
     final SealedBlocks blocks;
     private final BriefVersions brief;
+    private final BusyValues busy;
+    private final HorizonAudit horizonAudit = new HorizonAudit();
     private final LastPurge lastPurge;
     final Room room;
     final TierIndex tiers;
@@ -70,6 +72,8 @@ public final class UndoLog implements TreePlan.Replacements {
 
     private long retentionMillis;
 
+    private long givenUpBytes;
+
     private long zxid;
     private long timeMillis;
     private long copiedBytes;
@@ -83,6 +87,7 @@ public final class UndoLog implements TreePlan.Replacements {
         this.hashes = hashes;
         open = new OpenRecords(hashes);
         brief = new BriefVersions(hashes);
+        busy = new BusyValues(hashes);
         lastPurge = new LastPurge(hashes);
         room = new Room(hashes);
         tiers = new TierIndex(hashes);
@@ -91,9 +96,11 @@ public final class UndoLog implements TreePlan.Replacements {
     }
 
     private Retention retentionOf(int semanticsVersion) {
-        return semanticsVersion < SemanticsVersion.RESTORE_POINTS
-                ? new SubtreeRetention(room, brief)
-                : new TieredRetention(room, brief, tiers);
+        if (semanticsVersion < SemanticsVersion.RESTORE_POINTS) {
+            return new SubtreeRetention(room, brief);
+        }
+        TieredRetention tiered = new TieredRetention(room, brief, tiers);
+        return semanticsVersion < SemanticsVersion.FAIR_BUSY_VALUES ? tiered : new FairRetention(tiered, busy);
     }
 
     /** Whether a path is at or below {@code /zookeeper}, where nothing is recorded: users, members and quotas must not come back. */
@@ -172,6 +179,7 @@ public final class UndoLog implements TreePlan.Replacements {
         }
         boolean newMinute = brief.advance(millis) && isEnabled();
         if (newMinute) {
+            audit();
             expire(dropped, Math.min(millis - retentionMillis, dropped.expiredMillis() + EXPIRY_STEP_MILLIS));
         }
         retention.begin(dropped, newMinute, retentionMillis, tree);
@@ -225,7 +233,10 @@ public final class UndoLog implements TreePlan.Replacements {
             return;
         }
         Tier tier = retention.tierOf(dropped, before, after, timeMillis);
-        if (overwritten && !retention.admit(path, before, tier, timeMillis)) {
+        if (overwritten) {
+            tier = retention.admit(path, before, tier, now(), Objects.requireNonNullElse(session, SessionId.NONE));
+        }
+        if (tier == null) {
             return;
         }
         copiedBytes += before.heldBytes();
@@ -272,14 +283,25 @@ public final class UndoLog implements TreePlan.Replacements {
         }
     }
 
-    private void drop(UndoBlock block) {
+    /** Drops any block, and raises the horizon of its label in all tiers. */
+    void drop(UndoBlock block) {
         blocks.remove(block);
         Objects.requireNonNull(horizons).raise(block.label, block.last, false);
     }
 
-    /** Whether {@link #shrink} would free anything. */
-    public boolean canShrink() {
-        return weight() > room.shrunkBytes();
+    /** Whether dropping a block, or else {@link #shrink}, would free anything. */
+    public boolean canGiveUp() {
+        return blocks.count() > 0 || weight() > room.shrunkBytes();
+    }
+
+    /** The keys of the oldest blocks that together have this weight, but at most this many. Both numbers must be positive. */
+    public List<String> oldestBlocks(long weightMin, int countMax) {
+        return blocks.oldest(weightMin, countMax);
+    }
+
+    /** The weight that the leader's drops and {@link #shrink} have removed since this log was loaded. Execution must not depend on it. */
+    public long givenUpBytes() {
+        return givenUpBytes;
     }
 
     /** The weight of the largest delete that a full log keeps; null if it keeps any. */
@@ -294,7 +316,9 @@ public final class UndoLog implements TreePlan.Replacements {
 
     /** Drops most of the past, which releases its blobs. */
     public void shrink() {
+        long before = weight();
         fitInto(room.shrunkBytes(), true);
+        givenUpBytes += Math.max(0, before - weight());
     }
 
     /** The length of all paths whose past has been cut, which one row holds until that past would have expired. */
@@ -323,12 +347,13 @@ public final class UndoLog implements TreePlan.Replacements {
     /**
      * Replaces a block, unless it has been dropped already.
      *
-     * @param kept the row without its purged records; null if the row is lost
+     * @param kept the row without its purged records; null to drop the block
      */
     public void replace(String key, byte @Nullable [] kept) {
         UndoBlock block = blocks.get(key);
         if (block != null && kept == null) {
-            drop(block);
+            retention.giveUp(this, block);
+            givenUpBytes += block.weight;
         } else if (block != null && kept != null) {
             notePurge();
             blocks.remove(block);
@@ -408,6 +433,14 @@ public final class UndoLog implements TreePlan.Replacements {
             oldest = Math.min(oldest, records.replaced().timeMillis());
         }
         return new UndoLimits.Usage(weight(), room.bytesMax(), room.defaultBytes(), nowMillis - oldest);
+    }
+
+    /** Throws if the index contradicts its blocks, or a horizon has gone back since the last call. */
+    public void audit() {
+        blocks.audit();
+        if (horizons != null) {
+            horizonAudit.check(horizons, tiers);
+        }
     }
 
     /** The log's share of the state's digest. */
@@ -512,6 +545,11 @@ public final class UndoLog implements TreePlan.Replacements {
                 room.restore(new BinaryReader(row));
             }
             default -> {
+                if (key.startsWith(BusyValues.KEY_PREFIX)) {
+                    raiseVersion(SemanticsVersion.FAIR_BUSY_VALUES);
+                    busy.restore(key, new BinaryReader(row));
+                    return;
+                }
                 TierPaths paths = key.startsWith(TierPaths.KEY_PREFIX)
                         ? tiers.pathsOf(Tier.ofCode(key.charAt(key.length() - 1)))
                         : null;

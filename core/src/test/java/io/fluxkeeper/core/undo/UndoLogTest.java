@@ -278,7 +278,7 @@ class UndoLogTest {
 
         peer.store.apply(new Transaction.ShrinkUndoLog());
 
-        assertThat(peer.log().canShrink()).isFalse();
+        assertThat(peer.log().weight()).isLessThanOrEqualTo(peer.log().room.shrunkBytes());
         assertThat(peer.past("/quiet", before)).containsExactly("/quiet=old");
     }
 

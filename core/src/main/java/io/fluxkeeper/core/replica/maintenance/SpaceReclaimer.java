@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * On the leader, ensures that deletes free disk space while the disks are full. A delete alone frees nothing, because
  * the change log still keeps the deleted znode's value on disk. Normally new writes push old changes out of the change
- * log, but full disks reject those writes. The leader therefore proposes truncating the change log,
- * and shrinking the undo log, which keeps such values too.
+ * log, but full disks reject those writes. The leader therefore proposes truncating the change log.
+ * {@link UndoTrimmer} sees to the undo log, which keeps such values too.
  */
 public final class SpaceReclaimer implements ReplicaProcessor {
 
@@ -58,9 +58,6 @@ public final class SpaceReclaimer implements ReplicaProcessor {
             pending = TRUNCATIONS;
         }
         if (pending > 0 && context.tick >= dueTick && truncateChangeLog()) {
-            if (context.state.undo().canShrink()) {
-                propose(new Transaction.ShrinkUndoLog());
-            }
             pending--;
             dueTick = context.tick + context.ticksOf(INTERVAL_MILLIS);
         }

@@ -1,0 +1,63 @@
+package io.fluxkeeper.core.undo;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.tree.Znode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which values of busy znodes are recorded, from {@link SemanticsVersion#FAIR_BUSY_VALUES} on. A value that another session
+ * replaces is charged to that session, so that the clients which write all the time cannot use up the allowance of one that steps in.
+ * Any other value is charged to its znode.
+ */
+final class BusyValues {
+    static final String KEY_PREFIX = "busy-";
+
+    private static final String SESSIONS_KEY = KEY_PREFIX + "sessions";
+    private static final String ZNODES_KEY = KEY_PREFIX + "znodes";
+
+    private final LastWriters writers;
+    private final FairAllowance sessions;
+    private final FairAllowance znodes;
+
+    BusyValues(UndoLog.Hash hashes) {
+        writers = new LastWriters(hashes);
+        sessions = new FairAllowance(SESSIONS_KEY, hashes);
+        znodes = new FairAllowance(ZNODES_KEY, hashes);
+    }
+
+    List<SmallRow> rows() {
+        return List.of(writers, sessions, znodes);
+    }
+
+    void startMinute() {
+        sessions.startMinute();
+        znodes.startMinute();
+    }
+
+    /** Returns the tier in which to record the value; null to leave it out. */
+    @Nullable Tier admit(String path, Znode overwritten, SessionId session, long zxid) {
+        long weight = Room.weightOf(path, overwritten);
+        if (!writers.replacesOwn(path, overwritten, session, zxid)) {
+            if (sessions.register(session.value())) {
+                return Tier.BRIEF_VALUES; // unlike a fleeting value, this one shows in the timeline
+            }
+            if (sessions.admit(session.value(), weight)) {
+                return Tier.FLEETING_VALUES;
+            }
+        }
+        return znodes.admit(path.hashCode(), weight) ? Tier.FLEETING_VALUES : null;
+    }
+
+    void restore(String key, BinaryReader in) {
+        switch (key) {
+            case LastWriters.KEY -> writers.restore(in);
+            case SESSIONS_KEY -> sessions.restore(in);
+            case ZNODES_KEY -> znodes.restore(in);
+            default -> throw new MalformedBytesException("the undo log has an unknown row");
+        }
+    }
+}
