@@ -301,6 +301,11 @@ public final class SelfRepairingStore implements StateStore {
     }
 
     @Override
+    public boolean hasReaders() {
+        return store.hasReaders();
+    }
+
+    @Override
     public long reclaimCost() {
         return store.reclaimCost();
     }

@@ -11,7 +11,9 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.RequestRefused;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.UndoBudget;
 import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
+import io.fluxkeeper.core.replica.maintenance.UndoTrimmer;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.session.SessionProcessor;
 import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
@@ -29,6 +31,7 @@ final class PeerMessageDispatcher implements ReplicaMessage.Handler {
     private final ReadProcessor reads;
     private final SessionProcessor sessions;
     private final ConsistencyChecker digests;
+    private final UndoTrimmer trimmer;
 
     PeerMessageDispatcher(
             ReplicaContext context,
@@ -36,13 +39,15 @@ final class PeerMessageDispatcher implements ReplicaMessage.Handler {
             WriteProcessor writes,
             ReadProcessor reads,
             SessionProcessor sessions,
-            ConsistencyChecker digests) {
+            ConsistencyChecker digests,
+            UndoTrimmer trimmer) {
         this.context = context;
         this.forwards = forwards;
         this.writes = writes;
         this.reads = reads;
         this.sessions = sessions;
         this.digests = digests;
+        this.trimmer = trimmer;
     }
 
     private boolean isForThisLeader(ReplicaMessage message) {
@@ -76,6 +81,13 @@ final class PeerMessageDispatcher implements ReplicaMessage.Handler {
     public void onDigestReport(PeerId from, long link, DigestReport message) {
         if (isForThisLeader(message)) {
             digests.onDigestReport(from, link, message);
+        }
+    }
+
+    @Override
+    public void onUndoBudget(PeerId from, long link, UndoBudget message) {
+        if (isForThisLeader(message)) {
+            trimmer.onRequest(from, message.bytesMax());
         }
     }
 

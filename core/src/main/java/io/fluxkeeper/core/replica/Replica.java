@@ -42,7 +42,9 @@ import io.fluxkeeper.core.replica.maintenance.ContainerReaper;
 import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
 import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
 import io.fluxkeeper.core.replica.maintenance.TtlReaper;
+import io.fluxkeeper.core.replica.maintenance.UndoDiskBudget;
 import io.fluxkeeper.core.replica.maintenance.UndoPurger;
+import io.fluxkeeper.core.replica.maintenance.UndoTrimmer;
 import io.fluxkeeper.core.replica.read.ChangeLogReads;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
@@ -102,6 +104,7 @@ public final class Replica {
     private final Checkpointer checkpointer;
     private final RewriteProcessor rewrites;
     private final ErasureProcessor erasure;
+    private final UndoDiskBudget undoBudget;
     private final Applier applier;
     private final StallEvictor evictor;
     private final ClientRedirector redirector;
@@ -123,7 +126,8 @@ public final class Replica {
 
     private long heldBackBatch;
     private boolean storeBehind;
-    private boolean diskLow;
+    private DiskSpaceLevel measuredDisk = DiskSpaceLevel.PLENTY;
+    private DiskSpaceLevel effectiveDisk = DiskSpaceLevel.PLENTY;
     private boolean diskReserve = true;
     private UndoReach undoReach = UndoReach.NONE;
 
@@ -203,9 +207,14 @@ public final class Replica {
         checkpointer = new Checkpointer(context);
         applier = new Applier(
                 context, sequencer, writes, reads, sessions, watches, recipes, fifo, digests, values, checkpointer);
-        peerMessages = new PeerMessageDispatcher(context, forwards, writes, reads, sessions, digests);
         evictor = new StallEvictor(context, attachments, watches);
         SpaceReclaimer reclaimer = new SpaceReclaimer(context, sequencer);
+        UndoTrimmer trimmer = new UndoTrimmer(context, reclaimer, versions);
+        undoBudget = new UndoDiskBudget(context, trimmer::request, () -> {
+            checkpointer.flushAll(effects);
+            effects.add(new ReplicaEffect.RecoverSpace());
+        });
+        peerMessages = new PeerMessageDispatcher(context, forwards, writes, reads, sessions, digests, trimmer);
         rewrites = new RewriteProcessor(context, checkpointer, reclaimer, gate::hasLinks, () -> effects);
         erasure = new ErasureProcessor(context, checkpointer, gate, () -> effects);
         processors = List.of(
@@ -226,6 +235,8 @@ public final class Replica {
                 new ContainerReaper(context, sequencer),
                 new TtlReaper(context, sequencer),
                 reclaimer,
+                undoBudget,
+                trimmer,
                 new UndoPurger(context, reclaimer, changeLogReads),
                 rewrites,
                 erasure,
@@ -282,6 +293,11 @@ public final class Replica {
     /** The approximate heap size of the tree. */
     public long treeBytes() {
         return context.state.treeBytes();
+    }
+
+    /** The current size of the undo log, including its blobs. */
+    public long undoBytes() {
+        return context.state.undo().weight();
     }
 
     /** The number of live sessions in the ensemble. */
@@ -369,8 +385,9 @@ public final class Replica {
      * readiness probe show it.
      */
     public @Nullable String healthWarning() {
-        String disk =
-                diskLow ? "free disk space is below journal.freeBytesMin: free up disk space or delete znodes" : null;
+        String disk = measuredDisk != DiskSpaceLevel.PLENTY
+                ? "free disk space is below journal.freeBytesMin: free up disk space or delete znodes"
+                : null;
         String space = withWarning(
                 diskReserve
                         ? disk
@@ -481,14 +498,23 @@ public final class Replica {
     private void tick() {
         context.tick++;
         sequencer.tick();
+        updateDiskLevel();
         diskReserve = context.broadcast.hasDiskReserve();
         processors.forEach(ReplicaProcessor::tick);
         watches.tick(context.tick);
         if (context.tick % context.ticksOf(UNDO_REACH_MILLIS) == 0 && !context.loadingSnapshot) {
-            boolean diskFull = context.isLeading() && !context.broadcast.hasDiskSpace();
+            boolean diskFull = undoBudget.isShort() || context.isLeading() && !context.broadcast.hasDiskSpace();
             undoReach = UndoReach.of(context.state.undo(), context.state.tree(), diskFull, context.nowMillis);
         }
         versions.tick(sequencer);
+    }
+
+    private void updateDiskLevel() {
+        DiskSpaceLevel level = undoBudget.effectiveLevel(measuredDisk);
+        if (level != effectiveDisk) {
+            effectiveDisk = level;
+            context.broadcast.handle(new Input.DiskSpace(level), context.effects);
+        }
     }
 
     /**
@@ -816,8 +842,18 @@ public final class Replica {
 
         @Override
         public void onDiskSpace(ReplicaInput.DiskSpace input) {
-            diskLow = input.room() != DiskSpaceLevel.PLENTY;
-            context.broadcast.handle(new Input.DiskSpace(input.room()), context.effects);
+            measuredDisk = input.room();
+            updateDiskLevel();
+        }
+
+        @Override
+        public void onFreeSpace(ReplicaInput.FreeSpace input) {
+            undoBudget.onMeasured(input);
+        }
+
+        @Override
+        public void onSpaceRecovered(ReplicaInput.SpaceRecovered input) {
+            undoBudget.onSpaceRecovered();
         }
 
         @Override

@@ -26,6 +26,9 @@ final class ReclaimSchedule {
     private boolean running;
     private boolean urgent;
 
+    /** The number of rounds that have fallen due. */
+    private long rounds;
+
     /** The growth of the journal since the latest round began. All of it may be garbage. */
     private long loggedBytes;
 
@@ -44,6 +47,16 @@ final class ReclaimSchedule {
         roundAtNanos = requested ? Nanos.earlier(roundAtNanos, at) : at;
         requested = true;
         urgent = true;
+    }
+
+    /** Asks for a round that starts as soon as possible, and returns its number. */
+    long requestRound() {
+        request(0);
+        return rounds + 1;
+    }
+
+    boolean hasFinished(long round) {
+        return rounds > round || rounds == round && !running;
     }
 
     /** Keeps rounds coming at the shortest interval. Call as long as somebody waits for a file that the last round had to skip. */
@@ -82,6 +95,7 @@ final class ReclaimSchedule {
         boolean due = pace.now() - roundAtNanos >= 0;
         urgent = requested || loggedBytes > spareDiskBytes.getAsLong();
         if (due) {
+            rounds++;
             requested = false;
             postpone(store);
         }

@@ -45,6 +45,7 @@ public final class StoreWorker {
     private final CheckpointSchedule checkpoints;
     private final ReclaimSchedule reclaiming;
     private final PacedScrubber scrubber;
+    private final SpaceRecovery recovery;
 
     private volatile SelfRepairingStore store;
 
@@ -65,6 +66,8 @@ public final class StoreWorker {
         this.checkpoints = new CheckpointSchedule(pace, settings, store.uncommittedBytes() > 0);
         this.reclaiming = new ReclaimSchedule(pace, blobs.fileBytes(), host::spareDiskBytes);
         this.scrubber = new PacedScrubber(pace, blobs, settings, host);
+        this.recovery = new SpaceRecovery(
+                checkpoints, reclaiming, this::checkpoint, () -> host.submit(new ReplicaInput.SpaceRecovered()));
     }
 
     /** The current store, which {@link #install} replaces. Other threads may call its thread-safe methods. */
@@ -98,6 +101,11 @@ public final class StoreWorker {
             default -> {}
         }
         host.submit(new ReplicaInput.ErasureStep(status));
+    }
+
+    /** Begins to return the space of all that the staged changes have removed. The replica gets a report at the end. */
+    public void recoverSpace() {
+        recovery.request();
     }
 
     /** Sends the replica the rows of the change log or the undo log that it has requested. */
@@ -159,6 +167,7 @@ public final class StoreWorker {
         }
         long untilIdleStep = runIdleStep(); // first, because the state file grows until a reader's copy is done
         long wait = store.repairStep() ? 0 : Math.min(untilIdleStep, reclaiming.advance(store));
+        wait = Math.min(wait, recovery.advance(store));
         wait = Math.min(wait, scrubber.advance(store));
         return Math.min(wait, checkpoints.waitNanos());
     }

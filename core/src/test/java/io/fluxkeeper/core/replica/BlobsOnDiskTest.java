@@ -36,14 +36,19 @@ import io.fluxkeeper.core.replica.host.RewriteInputs;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateSlice;
+import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.store.StateValue;
 import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.BlobStateStores;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
+import io.fluxkeeper.core.worker.SizedDelta;
 import io.fluxkeeper.core.worker.StoreHost;
 import io.fluxkeeper.core.worker.StoreWorker;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -58,6 +63,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -590,9 +596,48 @@ class BlobsOnDiskTest {
         assertThat(host.passes).as("a complete pass is not repeated").isLessThan(3);
     }
 
+    @Test
+    void recoveredSpaceIsReportedOnlyOnceTheStateFileHasShrunk() throws IOException {
+        WorkerHost host = new WorkerHost();
+        StoreWorker worker = new StoreWorker(
+                peer.recovered.store(),
+                peer.recovered.stores(),
+                peer.recovered.values(),
+                new StoreWorker.Settings(1 << 20, TimeUnit.HOURS.toNanos(1), 0, 8 << 20),
+                0,
+                host);
+        host.runAMinute(worker);
+        byte[] row = new byte[100_000];
+        for (int i = 0; i < 100; i++) {
+            stageFiller(worker, i, out -> out.writeRaw(row, 0, row.length));
+            worker.checkpoint();
+        }
+        StateStore.Pin backup = worker.store().pin();
+        for (int i = 0; i < 80; i++) {
+            stageFiller(worker, i, null);
+        }
+
+        worker.recoverSpace();
+        host.runAMinute(worker);
+        assertThat(host.onRecovered).as("a reader keeps the old rows").isNotDone();
+
+        backup.close();
+        CompletableFuture<Integer> fileBytes =
+                host.onRecovered.thenApply(done -> files.bytes(worker.store().fileName()).length);
+        host.runAMinute(worker);
+        assertThat(fileBytes.getNow(Integer.MAX_VALUE)).isLessThan(50 * row.length);
+    }
+
+    private static void stageFiller(StoreWorker worker, int number, @Nullable StateValue value) throws IOException {
+        StateMeta meta = worker.store().meta();
+        StateChange change = new StateChange(StateTable.UNDO, "filler-" + (100 + number), value, 0, value != null);
+        worker.apply(SizedDelta.of(new StateDelta(meta.applied(), meta.chain(), meta.digest(), List.of(change))));
+    }
+
     /** Gives a worker virtual time, and collects the rows that its rewrite requests. */
     private static final class WorkerHost implements StoreHost {
         final ArrayDeque<StateSlice.Position> wanted = new ArrayDeque<>();
+        final CompletableFuture<Boolean> onRecovered = new CompletableFuture<>();
         int passes;
         private long millis;
 
@@ -624,6 +669,8 @@ class BlobsOnDiskTest {
                 Optional.ofNullable(rewriting.progress())
                         .map(RewriteProgress::wanted)
                         .ifPresent(wanted::add);
+            } else if (input instanceof ReplicaInput.SpaceRecovered) {
+                onRecovered.complete(true);
             }
         }
 

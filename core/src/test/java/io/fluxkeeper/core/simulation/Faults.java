@@ -248,7 +248,7 @@ final class Faults {
         }
     }
 
-    private static void haveRoom(SimulatedPeer peer) {
+    static void haveRoom(SimulatedPeer peer) {
         peer.disk().files().setFreeBytes(Long.MAX_VALUE);
         peer.take(new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
     }

@@ -24,6 +24,9 @@ record Scenarios(long baseSeed, Set<Scenario> all) {
     static final Set<Scenario> WORKLOADS =
             Collections.unmodifiableSet(EnumSet.of(Scenario.RICH_WRITES, Scenario.BLOBS, Scenario.RECIPES));
 
+    /** With {@link Scenario#BLOBS}, the base seeds from here up to the first scenario's range end with {@link FillingDisks}. */
+    static final long FIRST_FILLING_SEED = 300_000;
+
     private static final int WORKLOAD_ONE_IN = 3;
 
     private static final long FIRST_RETURNING_SEED = 3_500_000;
@@ -87,6 +90,10 @@ record Scenarios(long baseSeed, Set<Scenario> all) {
         return has(Scenario.UNSAFE_RECOVERIES)
                 && baseSeed >= FIRST_RETURNING_SEED
                 && baseSeed < Scenario.ACLS.firstSeed();
+    }
+
+    boolean fillsDisks() {
+        return has(Scenario.BLOBS) && baseSeed >= FIRST_FILLING_SEED && areAmong(Scenario.BLOBS);
     }
 
     boolean has(Scenario scenario) {

@@ -169,6 +169,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return replica.view();
     }
 
+    long undoBytes() {
+        return replica.undoBytes();
+    }
+
     Zxid applied() {
         return replica.view().applied();
     }

@@ -94,6 +94,11 @@ final class SimulatedPorts implements PeerPort, StoragePort, ReplicaListener {
     }
 
     @Override
+    public void recoverSpace() {
+        peer.trying(() -> peer.transfers().recoverSpace());
+    }
+
+    @Override
     public void readChanges(ReplicaEffect.ReadChanges request) {
         peer.readChanges(request);
     }

@@ -143,7 +143,8 @@ final class SimulatedStoreThread implements StoreHost {
 
     @Override
     public long spareDiskBytes() {
-        return Math.max(0, peer.disk().files().freeBytes() - FREE_BYTES_MIN);
+        long minimum = Math.max(FREE_BYTES_MIN, simulation.fillingDisks().freeBytesMin(peer.id));
+        return Math.max(0, peer.disk().files().freeBytes() - minimum);
     }
 
     @Override
@@ -184,6 +185,10 @@ final class SimulatedStoreThread implements StoreHost {
 
     void erasePurged(PurgeErasure.Request request) throws IOException {
         onWorker(() -> worker.erasePurged(request));
+    }
+
+    void recoverSpace() throws IOException {
+        onWorker(worker::recoverSpace);
     }
 
     void offerBlocks(StateChunk blocks) throws IOException {

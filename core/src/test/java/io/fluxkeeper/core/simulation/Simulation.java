@@ -101,6 +101,7 @@ final class Simulation {
     private final RunningDamage runningDamage;
     private final StalledLinks stalledLinks;
     private final DamageWithoutQuorum damageWithoutQuorum;
+    private final FillingDisks fillingDisks;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -181,6 +182,7 @@ final class Simulation {
         runningDamage = new RunningDamage(this, seed);
         stalledLinks = new StalledLinks(this, seed);
         damageWithoutQuorum = new DamageWithoutQuorum(this, seed);
+        fillingDisks = new FillingDisks(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
             PeerId id = new PeerId(i);
             SimulatedPeer peer = new SimulatedPeer(this, id, random.split());
@@ -276,7 +278,11 @@ final class Simulation {
         } else {
             heal();
             verify();
-            new SteadyOverwrites(this, seed).run();
+            if (scenarios.fillsDisks()) {
+                fillingDisks.run();
+            } else {
+                new SteadyOverwrites(this, seed).run();
+            }
         }
     }
 
@@ -422,7 +428,9 @@ final class Simulation {
 
     /** The ensemble's initial settings. */
     EnsembleSettings founding() {
-        return runningDamage.founding(permissions.founding(options.founding(operator.foundingVersion())));
+        return runningDamage.founding(permissions.founding(options.founding(
+                operator.foundingVersion(),
+                scenarios.fillsDisks() ? FillingDisks.UNDO_BYTES_MAX : SimulationOptions.UNDO_BYTES_MAX)));
     }
 
     void oneTick() {
@@ -431,6 +439,7 @@ final class Simulation {
         peers.values().forEach(SimulatedPeer::tick);
         if (corruption.needsQuiet()
                 || majorityDamage.needsQuiet()
+                || fillingDisks.needsQuiet()
                 || stalledLinks.needsQuiet()
                 || damageWithoutQuorum.needsQuiet()) {
             events.runUntil(tick * TICK);
@@ -745,6 +754,10 @@ final class Simulation {
 
     Relocations relocations() {
         return relocations;
+    }
+
+    FillingDisks fillingDisks() {
+        return fillingDisks;
     }
 
     Corruption corruption() {

@@ -84,6 +84,7 @@ record SimulationOptions(
 
     static SimulationOptions draw(Scenarios scenarios, SplittableRandom random) {
         int peers = random.nextInt(8) == 0 ? 5 : 3;
+        boolean shortLogs = FillingDisks.hasShortLogs(scenarios);
         return new SimulationOptions(
                 scenarios.has(Scenario.LASTING_PARTITIONS)
                         ? LastingPartitions.graphOf(scenarios.baseSeed()).peers()
@@ -103,7 +104,7 @@ record SimulationOptions(
                         some(random, 150),
                         some(random, 6),
                         some(random, 15),
-                        random.nextInt(2) == 0 ? 4 << 10 : 64 << 10),
+                        random.nextInt(2) == 0 || shortLogs ? 4 << 10 : 64 << 10),
                 new Processes(
                         some(random, 20),
                         some(random, 12),
@@ -118,32 +119,37 @@ record SimulationOptions(
                         some(random, 6),
                         1_000 + random.nextInt(2_000)),
                 new Bounds(
-                        random.nextInt(3) == 0 || scenarios.has(Scenario.DAMAGE_WITHOUT_QUORUM) ? 5 : 1_000,
+                        historyCount(scenarios, random),
                         random.nextInt(4) == 0 ? 40 : 1 << 20,
-                        random.nextInt(3) == 0 ? 30 : 10_000,
+                        random.nextInt(3) == 0 || shortLogs ? 30 : 10_000,
                         random.nextInt(4) == 0 ? 6 : 10_000),
                 random.nextInt(4) == 3 ? 1 + random.nextInt(12) : 0,
                 // No regression seed in SimulationIT draws 7 or 3 here, so these options do not affect those runs.
                 random.nextInt(8) == 7 ? 1 + random.nextInt(12) : 0,
                 random.nextInt(8) == 3 ? 20 + random.nextInt(180) : 0,
                 random.nextInt(4) == 0,
-                random.nextInt(8) == 5 && !scenarios.has(Scenario.DAMAGE_WITHOUT_QUORUM)
+                random.nextInt(8) == 5 && !scenarios.fillsDisks() && !scenarios.has(Scenario.DAMAGE_WITHOUT_QUORUM)
                         ? 1_500 + random.nextInt(2_000)
                         : 0,
                 random.nextInt(4) == 0);
+    }
+
+    private static int historyCount(Scenarios scenarios, SplittableRandom random) {
+        int drawn = random.nextInt(3) == 0 || scenarios.has(Scenario.DAMAGE_WITHOUT_QUORUM) ? 5 : 1_000;
+        return scenarios.fillsDisks() ? FillingDisks.HISTORY_ENTRIES : drawn;
     }
 
     /** So small that a run seals and drops undo blocks. */
     static final long UNDO_BYTES_MAX = 16 << 10;
 
     /** The ensemble's initial settings: the defaults, but with a small undo log and often a short change log. */
-    EnsembleSettings founding(int semanticsVersion) {
+    EnsembleSettings founding(int semanticsVersion, long undoBytesMax) {
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", (long) bounds.changeLogCount());
         Map<String, Long> raised = EnsembleSettings.ofNames(settings)
                 .with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) semanticsVersion)))
                 .byName();
-        raised.replace(SettingDefinition.UNDO_BYTES_MAX, UNDO_BYTES_MAX);
+        raised.replace(SettingDefinition.UNDO_BYTES_MAX, undoBytesMax);
         return EnsembleSettings.ofNames(raised);
     }
 

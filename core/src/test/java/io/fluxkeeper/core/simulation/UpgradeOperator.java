@@ -86,6 +86,9 @@ final class UpgradeOperator {
 
     /** The ensemble's initial semantics version. */
     int foundingVersion() {
+        if (simulation.scenarios().fillsDisks()) {
+            return FillingDisks.semanticsVersionOf(simulation.scenarios().baseSeed());
+        }
         return atWork ? SemanticsVersion.FOUNDING : NEWEST;
     }
 

@@ -61,7 +61,7 @@ public final class UndoForecast {
                     .map(bytes -> limits.semanticsVersion() < SemanticsVersion.RESTORE_POINTS
                             ? "before semantics version " + SemanticsVersion.RESTORE_POINTS
                                     + ", a full undo log drops a delete of this size first"
-                            : "the subtree is too large for the setting undoBytesMax");
+                            : "the subtree is too large for the setting undoBytesMax, or for the free disk space");
         });
     }
 

@@ -47,6 +47,11 @@ public record DiskThreads(JournalThread journal, StoreThread store, BlobThread b
     }
 
     @Override
+    public void recoverSpace() {
+        store.recoverSpace();
+    }
+
+    @Override
     public void readChanges(ReplicaEffect.ReadChanges request) {
         store.readChanges(request);
     }

@@ -276,13 +276,16 @@ public final class JournalThread implements WorkerThread.Work {
     private void checkSpace() throws IOException {
         long free = journal.freeBytes();
         freeBytes.set(free);
-        DiskSpaceLevel now = classifyFreeSpace(free);
+        long floor = settings.freeBytesMin();
+        if (floor > 0) {
+            mailbox.internal(new ReplicaInput.FreeSpace(free, floor));
+        }
+        DiskSpaceLevel now = diskSpace.next(free, floor);
         if (now == diskSpace) {
             return;
         }
         diskSpace = now;
         mailbox.internal(new ReplicaInput.DiskSpace(now));
-        long floor = settings.freeBytesMin();
         switch (now) {
             case PLENTY -> LOG.info("{} bytes are free in the data directory: this peer accepts writes again", free);
             case LOW ->
@@ -297,21 +300,6 @@ public final class JournalThread implements WorkerThread.Work {
                         free,
                         floor);
         }
-    }
-
-    /**
-     * Classifies the free space. To avoid flapping, the level improves only when free space has risen 25% above the
-     * threshold at which the level got worse.
-     */
-    private DiskSpaceLevel classifyFreeSpace(long free) {
-        long floor = settings.freeBytesMin();
-        long half = floor / 2;
-        if (free < (diskSpace == DiskSpaceLevel.NONE ? half + half / 4 : half)) {
-            return DiskSpaceLevel.NONE;
-        }
-        return free < (diskSpace == DiskSpaceLevel.PLENTY ? floor : floor + floor / 4)
-                ? DiskSpaceLevel.LOW
-                : DiskSpaceLevel.PLENTY;
     }
 
     private long parkNanos(long now) {

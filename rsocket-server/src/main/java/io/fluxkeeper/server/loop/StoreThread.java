@@ -141,6 +141,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         execute((inUse, ignored) -> worker.erasePurged(request));
     }
 
+    void recoverSpace() {
+        execute((inUse, ignored) -> worker.recoverSpace());
+    }
+
     /** See {@link SelfRepairingStore#missingBlocks}. */
     public List<String> missingBlocks() {
         return worker.store().missingBlocks();

@@ -85,6 +85,9 @@ record InMemoryPorts(Consumer<ReplicaEffect.SendFrame> frames, Consumer<Input> i
     public void erasePurged(PurgeErasure.Request request) {}
 
     @Override
+    public void recoverSpace() {}
+
+    @Override
     public void distrustState(Zxid zxid) {}
 
     @Override

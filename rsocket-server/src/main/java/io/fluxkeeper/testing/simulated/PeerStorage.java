@@ -226,6 +226,11 @@ final class PeerStorage implements StoragePort, StoreHost {
         onWorker(() -> worker.erasePurged(request));
     }
 
+    @Override
+    public void recoverSpace() {
+        onWorker(worker::recoverSpace);
+    }
+
     SelfRepairingStore store() {
         return worker.store();
     }

@@ -57,12 +57,12 @@ class JournalThreadTest {
         for (int number = 2; number <= 20; number++) {
             append(number);
         }
-        assertThat(mailbox.inputs()).isEmpty();
+        assertThat(reports()).isEmpty();
         journal.appendsAllowed.release(2);
 
-        await().until(() -> mailbox.inputs().size() == 2);
+        await().until(() -> reports().size() == 2);
 
-        assertThat(mailbox.inputs()).containsExactly(persisted(1), persisted(20));
+        assertThat(reports()).containsExactly(persisted(1), persisted(20));
         assertThat(journal.calls.get(1)).isEqualTo("append 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20");
         await().untilAsserted(() -> assertThat(
                         registry.get("fluxkeeper.journal.append").timer().count())
@@ -103,39 +103,50 @@ class JournalThreadTest {
     @Test
     void reportsLowDiskOnceAndRecoveryAt125PercentOfTheMinimum() {
         journal.freeBytes = 999;
-        await().until(() -> !mailbox.inputs().isEmpty());
+        await().until(() -> !reports().isEmpty());
         journal.freeBytes = 1_100; // above the minimum, but below the recovery threshold
         awaitThatItHasLooked(1_100);
-        assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
+        assertThat(reports()).containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
 
         journal.freeBytes = 1_250;
-        await().until(() -> mailbox.inputs().size() == 2);
-        assertThat(mailbox.inputs().get(1)).isEqualTo(new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
+        await().until(() -> reports().size() == 2);
+        assertThat(reports().get(1)).isEqualTo(new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
 
         journal.freeBytes = 1_001;
         awaitThatItHasLooked(1_001);
-        assertThat(mailbox.inputs()).hasSize(2);
+        assertThat(reports()).hasSize(2);
     }
 
     @Test
     void reportsFullDiskBelowHalfTheMinimumAndRecoversWithHysteresis() {
         journal.freeBytes = 499;
-        await().until(() -> !mailbox.inputs().isEmpty());
+        await().until(() -> !reports().isEmpty());
         journal.freeBytes = 610;
         awaitThatItHasLooked(610);
-        assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.NONE));
+        assertThat(reports()).containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.NONE));
 
         journal.freeBytes = 625;
-        await().until(() -> mailbox.inputs().size() == 2);
+        await().until(() -> reports().size() == 2);
         journal.freeBytes = 500;
         awaitThatItHasLooked(500);
         journal.freeBytes = 1_250;
-        await().until(() -> mailbox.inputs().size() == 3);
+        await().until(() -> reports().size() == 3);
 
-        assertThat(mailbox.inputs().subList(1, 3))
+        assertThat(reports().subList(1, 3))
                 .containsExactly(
                         new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW),
                         new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
+    }
+
+    @Test
+    void aMeasurementPrecedesTheLevelThatItCauses() {
+        journal.freeBytes = 499;
+
+        await().until(() -> !reports().isEmpty());
+
+        assertThat(mailbox.inputs())
+                .containsSequence(
+                        new ReplicaInput.FreeSpace(499, 1_000), new ReplicaInput.DiskSpace(DiskSpaceLevel.NONE));
     }
 
     @Test
@@ -162,7 +173,7 @@ class JournalThreadTest {
 
         assertThat(failures).containsExactly("fluxkeeper-journal: Input/output error");
         assertThat(journal.calls).containsExactly("append 1", "close");
-        assertThat(mailbox.inputs()).isEmpty();
+        assertThat(reports()).isEmpty();
     }
 
     @Test
@@ -203,5 +214,12 @@ class JournalThreadTest {
 
     private static ReplicaInput persisted(long batch) {
         return new ReplicaInput.Consensus(new Input.Persisted(batch));
+    }
+
+    /** The inputs without the measurements, which arrive all the time. */
+    private List<ReplicaInput> reports() {
+        return mailbox.inputs().stream()
+                .filter(input -> !(input instanceof ReplicaInput.FreeSpace))
+                .toList();
     }
 }

@@ -12,5 +12,17 @@ public enum DiskSpaceLevel {
      * The disk is almost full. The peer also stops accepting its leader's entries, because the peer needs some free
      * space to be able to restart.
      */
-    NONE
+    NONE;
+
+    /**
+     * The level that follows this one at that much free space. To avoid flapping, the level improves only when free space has risen
+     * 25% above the threshold at which the level got worse.
+     */
+    public DiskSpaceLevel next(long freeBytes, long freeBytesMin) {
+        long half = freeBytesMin / 2;
+        if (freeBytes < (this == NONE ? half + half / 4 : half)) {
+            return NONE;
+        }
+        return freeBytes < (this == PLENTY ? freeBytesMin : freeBytesMin + freeBytesMin / 4) ? LOW : PLENTY;
+    }
 }

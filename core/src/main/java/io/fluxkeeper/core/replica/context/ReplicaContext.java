@@ -9,6 +9,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
+import org.jspecify.annotations.Nullable;
 
 /** The context that all components of a replica share: the state, the peer's role, and the current time. */
 public final class ReplicaContext {
@@ -45,6 +46,9 @@ public final class ReplicaContext {
 
     /** Whether this peer has served since it started. Until it has, its state is not fit to answer reads. */
     public boolean everServed;
+
+    /** The weight of the largest delete whose past this peer's disk can afford; null if it affords any. */
+    public @Nullable Long affordableDeleteBytes;
 
     public ReplicaContext(
             ReplicaConfig config,

@@ -71,6 +71,8 @@ public sealed interface ReplicaEffect {
 
         void onErasePurged(ErasePurged effect);
 
+        void onRecoverSpace(RecoverSpace effect);
+
         void onStateTransfer(StateTransfer effect);
 
         void onLoadState(LoadState effect);
@@ -444,6 +446,14 @@ public sealed interface ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onErasePurged(this);
+        }
+    }
+
+    /** Return the space of the rows that have been removed so far, and of their blobs, to the file system. */
+    record RecoverSpace() implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onRecoverSpace(this);
         }
     }
 }

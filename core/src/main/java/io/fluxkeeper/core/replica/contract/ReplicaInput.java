@@ -81,6 +81,10 @@ public sealed interface ReplicaInput {
 
         void onDiskSpace(DiskSpace input);
 
+        void onFreeSpace(FreeSpace input);
+
+        void onSpaceRecovered(SpaceRecovered input);
+
         void onStoreBehind(StoreBehind input);
 
         void onInspect(Inspect input);
@@ -345,6 +349,26 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onDiskSpace(this);
+        }
+    }
+
+    /**
+     * A measurement of the free disk space. It precedes the {@link DiskSpace} that it causes.
+     *
+     * @param bytesMin {@code journal.freeBytesMin}, which is positive
+     */
+    record FreeSpace(long bytes, long bytesMin) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onFreeSpace(this);
+        }
+    }
+
+    /** The response to {@link ReplicaEffect.RecoverSpace}. */
+    record SpaceRecovered() implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onSpaceRecovered(this);
         }
     }
 

@@ -33,6 +33,8 @@ public sealed interface ReplicaMessage extends PeerMessage {
         void onDigestReport(PeerId from, long link, DigestReport message);
 
         void onDigestMismatch(PeerId from, long link, DigestMismatch message);
+
+        void onUndoBudget(PeerId from, long link, UndoBudget message);
     }
 
     /** The epoch of the leader that sends or receives this message. */
@@ -129,6 +131,14 @@ public sealed interface ReplicaMessage extends PeerMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
             handler.onDigestMismatch(from, link, this);
+        }
+    }
+
+    /** Follower to leader: the follower's disk can afford an undo log of at most this weight. */
+    record UndoBudget(long epoch, long bytesMax) implements ReplicaMessage {
+        @Override
+        public void handledBy(PeerId from, long link, Handler handler) {
+            handler.onUndoBudget(from, link, this);
         }
     }
 }

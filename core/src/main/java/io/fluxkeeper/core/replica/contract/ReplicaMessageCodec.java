@@ -16,6 +16,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.RequestRefused;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.UndoBudget;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +30,7 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
     private static final int READ_INDEX_RESPONSE = 69;
     private static final int DIGEST_REPORT = 70;
     private static final int DIGEST_MISMATCH = 71;
+    private static final int UNDO_BUDGET = 72;
 
     @Override
     public boolean owns(int tag) {
@@ -66,6 +68,8 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
                     .writeLong(m.epoch())
                     .writeLong(m.zxid().value());
             out.writeLong(m.digest());
+        } else if (message instanceof UndoBudget m) {
+            out.writeByte(UNDO_BUDGET).writeLong(m.epoch()).writeLong(m.bytesMax());
         } else {
             return false;
         }
@@ -87,6 +91,7 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
             case READ_INDEX_RESPONSE -> new ReadIndexResponse(epoch, number, zxid(in));
             case DIGEST_REPORT -> new DigestReport(epoch, zxid(number), in.readLong());
             case DIGEST_MISMATCH -> new DigestMismatch(epoch, zxid(number), in.readLong());
+            case UNDO_BUDGET -> new UndoBudget(epoch, number);
             default -> throw new MalformedBytesException("unknown replica message tag " + tag);
         };
     }

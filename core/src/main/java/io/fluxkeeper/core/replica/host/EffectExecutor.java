@@ -136,6 +136,11 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
+        public void onRecoverSpace(ReplicaEffect.RecoverSpace effect) {
+            storage.recoverSpace();
+        }
+
+        @Override
         public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
             peers.stateTransfer(effect);
         }

@@ -31,6 +31,9 @@ public interface StoragePort {
     /** Runs one step of the erasure, in order with the deltas, and reports its status to the mailbox. */
     void erasePurged(PurgeErasure.Request request);
 
+    /** Returns the space that the earlier deltas have freed to the file system, and then reports to the mailbox. */
+    void recoverSpace();
+
     void readChanges(ReplicaEffect.ReadChanges request);
 
     /** Loads the current state file, and passes the state to the mailbox. */

@@ -18,6 +18,8 @@ import io.fluxkeeper.core.timeline.TimelineScan;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.undo.UndoBlock;
 import io.fluxkeeper.core.undo.UndoLog;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules reads of the past. One {@link PastScan} runs at a time, and reads one undo block per batch. */
@@ -122,10 +124,14 @@ final class PastReads {
     }
 
     private UndoLimits limits() {
+        Long undoable = Stream.of(context.state.undo().undoableBytes(), context.affordableDeleteBytes)
+                .filter(Objects::nonNull)
+                .min(Long::compare)
+                .orElse(null);
         return new UndoLimits(
                 context.state.semanticsVersion(),
                 null,
-                context.state.undo().undoableBytes(),
+                undoable,
                 !context.broadcast.hasDiskSpace(),
                 context.state.undo().usage(context.nowMillis));
     }

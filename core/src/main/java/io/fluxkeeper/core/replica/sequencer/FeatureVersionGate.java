@@ -84,6 +84,17 @@ public final class FeatureVersionGate {
         }
     }
 
+    /** Whether the release of any connected peer lacks the version. */
+    public boolean hasPeerBefore(int version) {
+        return linked.values().stream().anyMatch(of -> of.supportedVersion < version);
+    }
+
+    /** Whether that peer is connected, and its release supports the version. */
+    public boolean supports(@Nullable PeerId peer, int version) {
+        Linked of = peer == null ? null : linked.get(peer);
+        return of != null && of.supportedVersion >= version;
+    }
+
     /**
      * Called when this peer becomes leader.
      *

@@ -94,6 +94,10 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, checkers, edits, 10_000_001);
     }
 
+    Mutant whereDisksFill() {
+        return new Mutant(name, checkers, edits, 10_300_000);
+    }
+
     /** @param withBlobs whether the seeds also use blobs, and write change log blocks ahead of their checkpoint */
     Mutant whereRunningPeersAreDamaged(boolean withBlobs) {
         return new Mutant(name, checkers, edits, withBlobs ? 15_500_001 : 5_500_001);

@@ -499,6 +499,7 @@ public final class Mutants {
                     AccessMutants.ALL,
                     BlobMutants.ALL,
                     WorkerMutants.ALL,
+                    DiskMutants.ALL,
                     RepairMutants.ALL,
                     RecipeMutants.ALL,
                     GrayMutants.ALL)

@@ -9,6 +9,7 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.cli.Cli;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
@@ -20,8 +21,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
@@ -169,6 +172,46 @@ class FullDiskIT {
                     .isEqualTo(value(written - 1));
             client.close().block(PATIENCE);
             assertThat(ensemble.peers).allMatch(ServerProcess::isAlive);
+        }
+    }
+
+    /** Less than half of the minimum is left on every peer, which would otherwise stop even deletes. */
+    @Test
+    void theOldestPastGivesItsSpaceBackWhenAnotherProgramFillsTheDisks() throws IOException {
+        try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, 1, 2, 3)) {
+            ensemble.awaitServing();
+            ensemble.peers.forEach(peer -> SmallDisk.grow(peer, 2 * LARGE_MIB));
+            FluxkeeperClient client = connectToTheOthers(ensemble);
+            Awaitility.await("the ensemble has an undo log")
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> client.admin()
+                                    .changeSettings(Map.of("undoBytesMax", 1L << 30))
+                                    .block(PATIENCE)
+                            != null);
+            List<Zxid> created = new ArrayList<>();
+            for (int i = 0; i < 500; i++) {
+                created.add(client.raw()
+                        .create("/job-" + i, new byte[1_000_000])
+                        .block(PATIENCE)
+                        .zxid());
+                client.raw().delete("/job-" + i).block(PATIENCE);
+            }
+
+            ensemble.peers.forEach(peer -> SmallDisk.fillExcept(peer, 28 << 20));
+
+            Awaitility.await("the space is back")
+                    .atMost(PATIENCE)
+                    .until(() -> ensemble.peers.stream().allMatch(peer -> SmallDisk.freeBytes(peer) > 128 << 20));
+            client.raw().create("/room", value(0)).block(PATIENCE);
+            assertThat(client.asOf(created.get(400))
+                            .get("/job-400")
+                            .block(PATIENCE)
+                            .data())
+                    .hasSize(1_000_000);
+            assertThatThrownBy(() -> client.asOf(created.get(0)).get("/job-0").block(PATIENCE))
+                    .hasMessageContaining("PAST_INCOMPLETE");
+            client.close().block(PATIENCE);
         }
     }
 

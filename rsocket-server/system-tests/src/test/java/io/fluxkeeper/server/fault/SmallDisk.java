@@ -48,6 +48,19 @@ final class SmallDisk {
         Command.run(List.of("sh", "-c", FILL, filler(process).toString()));
     }
 
+    /** Takes all free space but this much, in one step. */
+    static void fillExcept(ServerProcess process, long bytes) {
+        Command.run(List.of(
+                "fallocate",
+                "-l",
+                Long.toString(freeBytes(process) - bytes),
+                filler(process).toString()));
+    }
+
+    static long freeBytes(ServerProcess process) {
+        return filler(process).resolveSibling(".").toFile().getUsableSpace();
+    }
+
     static void free(ServerProcess process) throws IOException {
         Files.delete(filler(process));
     }

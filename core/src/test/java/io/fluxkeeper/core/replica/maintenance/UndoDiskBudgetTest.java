@@ -1,0 +1,219 @@
+package io.fluxkeeper.core.replica.maintenance;
+
+import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.PointInTime;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.ReplicaHarness;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage;
+import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A peer with the default minimum of free space, and about 600 MiB of promised restore points. */
+class UndoDiskBudgetTest {
+    private static final long MIB = 1 << 20;
+    private static final int ZNODES = 100;
+    private static final int POINTS = 7;
+
+    private final List<PointInTime> points = new ArrayList<>();
+    private ReplicaHarness peer = new ReplicaHarness();
+
+    private void start(int version, int rewrites) {
+        peer = new ReplicaHarness(EnsembleSettings.DEFAULT.with(
+                        new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) version, "undoBytesMax", 2_048 * MIB))))
+                .leads();
+        peer.consensus(new Input.LinkUp(ReplicaHarness.OTHER, ReplicaHarness.LINK, SemanticsVersion.known()));
+        byte[] value = new byte[1_000_000];
+        for (int point = 0; point < rewrites; point++) {
+            peer.nowMillis = 1 + point * 900_000L;
+            for (int i = 0; i < ZNODES; i++) {
+                write(new RecipeOperation.Put(ZnodePath.of("/app/" + i), value));
+            }
+            points.add(PointInTime.of(peer.state().applied()));
+        }
+    }
+
+    private ServerReply call(ClientRequest request) {
+        ServerReply reply = peer.drain(asks(5, "call", request)).deliverAll().takeReply("call");
+        peer.forgetEffects();
+        return reply;
+    }
+
+    private ServerReply write(Operation operation) {
+        return call(new ClientRequest.Multi(List.of(operation), null));
+    }
+
+    private ServerReply.Past overview() {
+        return (ServerReply.Past)
+                call(new ClientRequest.GetPast(ZnodePath.of("/app"), null, null, false, null, 0, 0, ReadStamp.NONE));
+    }
+
+    private void measure(long freeMib) {
+        peer.drain(new ReplicaInput.FreeSpace(freeMib * MIB, 256 * MIB));
+        settle();
+    }
+
+    private void settle() {
+        for (int i = 0; i < 25; i++) {
+            peer.ticks(1).deliverAll();
+        }
+    }
+
+    private long logMib() {
+        return peer.replica.undoBytes() / MIB;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SemanticsVersion.UNDO, SemanticsVersion.RESTORE_POINTS, SemanticsVersion.FAIR_BUSY_VALUES})
+    void theOldestPastGoesFirstAndOnlyAsMuchAsTheDiskLacks(int version) {
+        start(version, POINTS);
+        long before = logMib();
+        measure(576);
+        assertThat(logMib()).isEqualTo(before);
+
+        measure(476);
+        measure(476); // the store has not returned the space yet
+
+        assertThat(before - logMib()).isBetween(100L, 140L);
+        assertThat(peer.asked(ReplicaEffect.RecoverSpace.class)).hasSize(1);
+        assertThat(peer.replica.undoReach().shortened()).isTrue();
+        assertThat(overview().reach().zxid())
+                .isBetween(points.get(1).zxid(), points.get(2).zxid());
+    }
+
+    @Test
+    void theAlertEndsAnHourAfterTheLastDropOfAPastThatWasNotPromised() {
+        start(SemanticsVersion.known(), POINTS);
+        peer.nowMillis += 48 * 3_600_000;
+        measure(576);
+        assertThat(peer.replica.undoReach().shortened()).isFalse();
+
+        measure(570);
+        measure(600);
+        assertThat(peer.replica.undoReach().shortened()).isTrue();
+
+        peer.ticks(UndoDiskBudget.SHORT_MILLIS / ReplicaHarness.TICK_MILLIS);
+        assertThat(peer.replica.undoReach().shortened()).isFalse();
+    }
+
+    @Test
+    void moreGoesIfTheSpaceDoesNotComeBack() {
+        start(SemanticsVersion.known(), POINTS);
+        measure(476);
+        long afterFirst = logMib();
+
+        peer.drain(new ReplicaInput.SpaceRecovered());
+        measure(476);
+        assertThat(logMib()).as("that measurement may be older than the report").isEqualTo(afterFirst);
+        measure(476);
+
+        assertThat(afterFirst - logMib()).isBetween(100L, 140L);
+    }
+
+    @Test
+    void aSmallLogStaysOnATightDiskAndALargerDeleteIsWarnedOf() {
+        start(SemanticsVersion.known(), 2);
+        long before = logMib();
+
+        measure(420);
+
+        assertThat(logMib()).isEqualTo(before);
+        assertThat(overview().limits().undoableBytes()).isBetween(80 * MIB, 100 * MIB);
+        measure(320);
+        assertThat(logMib()).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void aDeleteOnAFullDiskDoesNotCutTheLog() {
+        start(SemanticsVersion.known(), POINTS);
+        peer.drain(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
+        measure(250);
+        long before = logMib();
+
+        write(new Operation.Delete(ZnodePath.of("/app/0"), Operation.ANY_VERSION));
+        settle();
+
+        assertThat(logMib()).isGreaterThanOrEqualTo(before).isGreaterThan(200);
+    }
+
+    @Test
+    void aPeerBelowHalfTheMinimumStillLogsDropsUntilAlmostNothingIsFree() {
+        start(SemanticsVersion.known(), POINTS);
+        long before = logMib();
+        peer.drain(new ReplicaInput.FreeSpace(31 * MIB, 256 * MIB), new ReplicaInput.DiskSpace(DiskSpaceLevel.NONE));
+        settle();
+        assertThat(logMib()).isEqualTo(before);
+
+        measure(100);
+
+        assertThat(logMib()).isBetween(50L, 100L);
+    }
+
+    @Test
+    void onlyAVotersRequestCounts() {
+        start(SemanticsVersion.known(), 2);
+        long before = logMib();
+        ReplicaInput request = peer.from(new ReplicaMessage.UndoBudget(ReplicaHarness.EPOCH, 50 * MIB));
+
+        hasVoters(Set.of(ReplicaHarness.SELF));
+        peer.drain(request);
+        settle();
+        assertThat(logMib()).isEqualTo(before);
+
+        hasVoters(Set.of(ReplicaHarness.SELF, ReplicaHarness.OTHER));
+        peer.drain(request);
+        settle();
+        assertThat(logMib()).isBetween(45L, 50L);
+    }
+
+    private void hasVoters(Set<PeerId> voters) {
+        peer.hasVoters(
+                List.of(VoterSet.initial(voters)), new TreeSet<>(Set.of(ReplicaHarness.SELF, ReplicaHarness.OTHER)));
+    }
+
+    @Test
+    void anOlderLeaderGetsNoRequestThatItCannotRead() {
+        start(SemanticsVersion.RESTORE_POINTS, 2);
+        peer.looks().follows();
+        measure(330);
+        assertThat(peer.told(ReplicaMessage.UndoBudget.class)).isNotEmpty();
+
+        peer.consensus(new Input.LinkUp(ReplicaHarness.OTHER, ReplicaHarness.LINK, SemanticsVersion.RESTORE_POINTS));
+        peer.forgetEffects();
+        measure(330);
+
+        assertThat(peer.told(ReplicaMessage.UndoBudget.class)).isEmpty();
+    }
+
+    @Test
+    void besideAnOlderFollowerRejectedWritesCostTheLogAQuarterAtATime() {
+        start(SemanticsVersion.RESTORE_POINTS, 2);
+        peer.consensus(new Input.LinkUp(ReplicaHarness.OTHER, ReplicaHarness.LINK, SemanticsVersion.RESTORE_POINTS));
+
+        peer.drain(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
+        settle();
+
+        assertThat(logMib()).isBetween(65L, 72L);
+    }
+}

@@ -1,0 +1,33 @@
+package io.fluxkeeper.core.simulation.mutant;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Mutants of the rules by which the undo log makes way on a disk that fills up. */
+final class DiskMutants {
+    private static final String GIVES_WAY = "the past gives way";
+
+    static final List<Mutant> ALL = Stream.of(
+                    Mutant.of(
+                            "disk: the undo log ignores the free space",
+                            GIVES_WAY,
+                            "replica/Replica",
+                            "undoBudget.onMeasured(input);",
+                            ""),
+                    Mutant.of(
+                            "disk: the leader ignores its followers' disks",
+                            GIVES_WAY,
+                            "replica/PeerMessageDispatcher",
+                            "trimmer.onRequest(from, message.bytesMax());",
+                            ""),
+                    Mutant.of(
+                            "disk: space that is on its way back does not count",
+                            "the past gives way in steps",
+                            "replica/maintenance/UndoDiskBudget",
+                            "headroom + pendingBytes - minimum",
+                            "headroom - minimum"))
+            .map(Mutant::whereDisksFill)
+            .toList();
+
+    private DiskMutants() {}
+}
