@@ -6,7 +6,9 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.RecipeOperation;
+import io.fluxkeeper.core.protocol.TimelineQuery;
 import io.fluxkeeper.core.state.StateHarness;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -57,6 +59,18 @@ class BusyValuesTest {
     void anotherSessionsResetIsKept() {
         assertThat(beforeAReset(1)).containsExactly("/counter=1000");
         assertThat(peer.log().weight()).isLessThan(FairAllowance.BYTES_PER_MINUTE * 6L / 10);
+    }
+
+    @Test
+    void theTimelineShowsTheReset() {
+        keepWriting(open(1), "/counter");
+        peer.store.timeMillis += 5;
+        PointInTime reset = put(peer.store.open(), "/counter", "0");
+
+        assertThat(peer.timeline("/", TimelineQuery.FOLDED, Identity.SUPER, true)
+                        .summary()
+                        .events())
+                .anyMatch(event -> event.first().equals(reset.zxid()));
     }
 
     @Test

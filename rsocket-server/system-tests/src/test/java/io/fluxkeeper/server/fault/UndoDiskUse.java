@@ -30,8 +30,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 
 /**
- * Measures the figures of {@code sizing.md}: the disk space that a single peer with default settings takes while all its values keep
- * changing. The test moves the clock of the peer's transactions through 30 hours, which end when the most restore points are promised.
+ * Measures the figures of {@code rsocket-server/docs/sizing.md}: the disk space that a single peer with default settings takes while all
+ * its values keep changing. The test moves the clock of the peer's transactions through 30 hours, which end when the most restore points
+ * are promised.
  */
 @Timeout(3_600)
 class UndoDiskUse {
