@@ -7,17 +7,22 @@ export const number = value => value.toLocaleString("en", { maximumFractionDigit
 export const counted = (count, one, many = one + "s") => `${number(count)} ${count === 1 ? one : many}`;
 export const size = bytes => scaled(bytes, SIZES);
 export const duration = millis => scaled(millis, DURATIONS);
-export const time = millis => new Date(millis).toLocaleString();
+export const clock = millis => new Date(millis).toLocaleTimeString([], { hourCycle: "h23" });
+
+/** Formats a date with its time of day. The year is shown only if it is not the current one. */
+export function time(millis) {
+  const date = new Date(millis);
+  const year = date.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
+  return `${date.toLocaleDateString([], { year, month: "short", day: "numeric" })}, ${clock(millis)}`;
+}
+
+/** Formats a time as the value of a datetime-local field. Anything else gives an empty value. */
+export function localInput(text) {
+  const date = new Date(/^\d{4}-/.test(text) ? text : NaN);
+  return Number.isNaN(date.getTime()) ? "" : new Date(date - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+}
 
 const ZXID = /^(\d+):(\d+)$/;
-
-/** Describes a point in time, which is a zxid or an ISO 8601 time. */
-export function describePoint(at) {
-  if (ZXID.test(at) || /^0x/i.test(at)) {
-    return `zxid ${at}`;
-  }
-  return /^\d{4}-/.test(at) && Date.parse(at) >= 0 ? time(Date.parse(at)) : at;
-}
 
 /** Returns the point just before a transaction. */
 export const pointBefore = zxid => zxid.replace(ZXID, (all, epoch, counter) => `${epoch}:${counter - 1}`);

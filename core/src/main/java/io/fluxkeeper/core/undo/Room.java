@@ -2,6 +2,7 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 
 /** The room that the undo log has for the tree's size, and what the current minute's brief values have taken of it. */
@@ -24,6 +25,9 @@ final class Room extends SmallRow {
 
     private static final long ZNODES_MASK = (1 << 10) - 1;
 
+    /** {@link UndoLog#shrink} leaves the log's limit divided by this number. */
+    private static final int SHRUNK_DIVISOR = 128;
+
     /** The operator's limit; 0 if there is none. It is stored with the settings. */
     long limit;
 
@@ -44,6 +48,11 @@ final class Room extends SmallRow {
     /** What the records of all znodes would take. */
     static long weightOf(ZnodeTree tree) {
         return tree.contentBytes() + (long) UndoRecords.OVERHEAD_BYTES * tree.size();
+    }
+
+    /** What a value costs of an allowance. */
+    static long weightOf(String path, Znode overwritten) {
+        return (long) UndoRecords.OVERHEAD_BYTES + path.length() + overwritten.dataLength();
     }
 
     void measure(ZnodeTree tree) {
@@ -93,6 +102,10 @@ final class Room extends SmallRow {
 
     long bytesMax() {
         return limit == 0 ? defaultBytes() : limit;
+    }
+
+    long shrunkBytes() {
+        return (limit > 0 ? limit : BASE_BYTES) / SHRUNK_DIVISOR;
     }
 
     /** The newest blocks of this weight are kept, except for those beyond {@link #fleetingBytesMax}. */

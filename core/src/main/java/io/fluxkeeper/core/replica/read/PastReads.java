@@ -2,21 +2,24 @@ package io.fluxkeeper.core.replica.read;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.past.PastReader;
+import io.fluxkeeper.core.past.PastScan;
+import io.fluxkeeper.core.past.UndoScan;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.UndoLimits;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.timeline.TimelineScan;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
-import io.fluxkeeper.core.undo.PastReader;
-import io.fluxkeeper.core.undo.PastScan;
-import io.fluxkeeper.core.undo.TimelineScan;
 import io.fluxkeeper.core.undo.UndoBlock;
 import io.fluxkeeper.core.undo.UndoLog;
-import io.fluxkeeper.core.undo.UndoScan;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules reads of the past. One {@link PastScan} runs at a time, and reads one undo block per batch. */
@@ -68,7 +71,12 @@ final class PastReads {
                     connection,
                     read.request().timeline()
                             ? new TimelineScan(
-                                    state.undo(), state.tree(), read.request().path(), reader, scan)
+                                    state.undo(),
+                                    state.tree(),
+                                    read.request(),
+                                    reader,
+                                    context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, reader.identities()),
+                                    scan)
                             : scan,
                     state.undo(),
                     reader);
@@ -116,11 +124,16 @@ final class PastReads {
     }
 
     private UndoLimits limits() {
+        Long undoable = Stream.of(context.state.undo().undoableBytes(), context.affordableDeleteBytes)
+                .filter(Objects::nonNull)
+                .min(Long::compare)
+                .orElse(null);
         return new UndoLimits(
                 context.state.semanticsVersion(),
                 null,
-                context.state.undo().undoableBytes(),
-                !context.broadcast.hasDiskSpace());
+                undoable,
+                !context.broadcast.hasDiskSpace(),
+                context.state.undo().usage(context.nowMillis));
     }
 
     private void loaded(Running scanning, String key, byte @Nullable [] row) {

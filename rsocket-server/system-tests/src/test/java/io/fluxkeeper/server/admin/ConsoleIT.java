@@ -174,15 +174,41 @@ class ConsoleIT {
     private static void signInAsAnna() throws IOException, InterruptedException {
         browser.type("#token", "anna:" + annasToken + ENTER);
         browser.awaitText("#who", "Signed in as anna");
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
     }
 
     @BeforeEach
     void showTree() throws IOException, InterruptedException {
         view("znodes");
+        awaitElement("#znode[data-state]:not([inert])");
+        tab("content");
+        if (!browser.text("#done").isEmpty()) {
+            browser.click("#dismiss");
+        }
+    }
+
+    private static void tab(String panel) throws IOException, InterruptedException {
+        browser.click("[role=tab][aria-controls=" + panel + "]");
+    }
+
+    /** Lets the matching requests reach the peer, but holds their responses back until {@link #releaseResponses}. */
+    private static void holdResponses(String method, String urlStart) throws IOException, InterruptedException {
+        browser.run("""
+                const [method, start] = arguments, send = fetch;
+                const held = new Promise(resolve => window.release = () => { window.fetch = send; resolve(); });
+                window.fetch = (url, options) => options.method === method && url.startsWith(start)
+                  ? send(url, options).then(response => held.then(() => response)) : send(url, options);
+                """, method, urlStart);
+    }
+
+    private static void releaseResponses() throws IOException, InterruptedException {
+        browser.run("release()");
     }
 
     private static void view(String name) throws IOException, InterruptedException {
+        if (browser.text("#views").isEmpty()) {
+            browser.click("#menu");
+        }
         browser.click("[data-view=" + name + "]");
         await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
@@ -234,7 +260,7 @@ class ConsoleIT {
         browser.click("#search button");
         browser.awaitText("#found", path);
         browser.click("#found li > *");
-        browser.awaitText("#path", path);
+        browser.awaitText("#znode:not([inert]) #path", path);
     }
 
     private static void unfold(String details) throws IOException, InterruptedException {
@@ -311,7 +337,7 @@ class ConsoleIT {
         signOut();
         browser.type(
                 "#token", "anna:" + command("users", "token", "anna", "laptop").strip() + ENTER);
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         view("users");
         press("Revoke laptop of anna");
         confirm("Revoke the token laptop");
@@ -325,18 +351,18 @@ class ConsoleIT {
         signOut();
         browser.type(
                 "#token", "anna:" + command("users", "token", "anna", "desk").strip() + ENTER);
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         view("users");
         press("New token for anna");
         browser.press("desk" + ENTER);
 
-        browser.awaitText("#link", "not valid any more");
+        browser.awaitText("#offline", "not valid any more");
         browser.awaitText("#issued", "earlier token");
         String issued = browser.text("#issued-token");
         browser.click("#hide-token");
         browser.awaitText("#sign-in-error", "not valid any more");
         browser.type("#token", issued + ENTER);
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
     }
 
     @Test
@@ -353,25 +379,167 @@ class ConsoleIT {
     }
 
     @Test
-    void aHiddenTabLeavesItsConnectionToAnotherTabAndCatchesUpLater() throws Exception {
-        set("/tabs", "old");
-        choose("/tabs");
-        browser.run("Object.defineProperty(document, 'hidden', { value: true, configurable: true });"
-                + "new BroadcastChannel('fluxkeeper-streams').postMessage('opening')");
-        browser.awaitText("#link", "paused");
-        set("/tabs", "new");
+    void eightVisibleWindowsAreAllLiveAndCanStillSendRequests() throws Exception {
+        set("/screens", "old");
+        choose("/screens");
+        String ready = "return others.filter(other => other.document.querySelector('#sign-in:not([hidden])')).length";
+        String showing = """
+                return others.filter(other => !other.document.hidden
+                  && other.document.getElementById('link').textContent === 'Live'
+                  && other.document.getElementById('version').textContent.startsWith(arguments[0])).length""";
+        browser.run(
+                "window.others = [...Array(7)].map(() => open(location.href, '_blank', 'popup,width=400,height=300'))");
+        try {
+            await().atMost(SOON).until(() -> browser.run(ready).asInt() == 7);
+            browser.run("""
+                    others.forEach(other => {
+                      other.document.getElementById('token').value = arguments[0];
+                      other.document.getElementById('sign-in').requestSubmit();
+                    })""", "anna:" + annasToken);
+            await().atMost(SOON).until(() -> browser.run(showing, "version 1").asInt() == 7);
 
-        browser.run("delete document.hidden; document.dispatchEvent(new Event('visibilitychange'))");
+            edit("#value", "new");
+            browser.click("#save");
 
-        awaitTyped("new");
-        browser.awaitText("#link", "live");
+            await().atMost(SOON).until(() -> browser.run(showing, "version 2").asInt() == 7);
+        } finally {
+            browser.run("others.forEach(other => other.close())");
+        }
+        set("/screens", "after they have closed");
+        awaitTyped("after they have closed");
+    }
+
+    @Test
+    void whatIsTypedDuringASaveIsKept() throws Exception {
+        set("/slow", "old");
+        choose("/slow");
+        edit("#value", "first");
+        holdResponses("PUT", "znode");
+        browser.click("#save");
+        await().atMost(SOON).until(() -> value("/slow").equals("first"));
+        edit("#value", "first and second");
+        releaseResponses();
+        browser.awaitText("#version", "version 2");
+        assertThat(typed()).isEqualTo("first and second");
+        browser.click("#save");
+        browser.awaitText("#version", "version 3");
+        assertThat(value("/slow")).isEqualTo("first and second");
+
+        edit("#value", "third");
+        set("/slow", "theirs");
+        holdResponses("PUT", "znode");
+        browser.click("#save");
+        edit("#value", "third and fourth");
+        releaseResponses();
+        confirm("Overwrite this?");
+        browser.awaitText("#version", "version 5");
+        assertThat(typed()).isEqualTo("third and fourth");
+        browser.click("#undo");
+
+        tab("access");
+        browser.click("#acl [value=d]");
+        holdResponses("PUT", "acl");
+        browser.click("#acl-save");
+        browser.click("#acl [value=w]");
+        releaseResponses();
+        browser.awaitText("#acl-summary", "world:anyone:crwa");
+        browser.click("#acl-save");
+        browser.awaitText("#acl-summary", "world:anyone:cra");
+
+        browser.click("#new");
+        holdResponses("POST", "znode");
+        browser.type("#child", "one" + ENTER);
+        edit("#child-value", "for the next child");
+        releaseResponses();
+        browser.awaitText("#create-note", "Created /slow/one");
+        browser.awaitText("#child-value", "for the next child");
+        browser.click("#create-cancel");
+    }
+
+    @Test
+    void purgeErasesOnlyThePathThatIsTypedInItsDialog() throws Exception {
+        set("/innocent", "old");
+        String before = client.raw().get("/innocent").block(SOON).stat().mzxid().toString();
+        set("/innocent", "new");
+        set("/leaked", "hunter2");
+        set("/leaked", "replaced");
+        browser.run("location.hash = '#/past/'");
+        browser.awaitText("#purge", "Purge");
+        browser.type("#past-path", "/leaked");
+        browser.click("#purge");
+        browser.awaitText("#purge-confirm:disabled", "Purge");
+        browser.press("/");
+        browser.awaitText("#purge-effects", "the past of the whole ensemble");
+
+        holdResponses("GET", "past");
+        browser.press("leaked" + ENTER);
+        browser.awaitText("#purge-confirm:disabled", "Purge");
+        releaseResponses();
+        browser.awaitText("#purge-effects", "at and below /leaked");
+        browser.photograph(PICTURES.resolve("purge.png"));
+        browser.press(ENTER);
+
+        browser.awaitText("#done-text", "Purged the past of /leaked.");
+        assertThat(command("get", "/innocent", "--at", before)).contains("old");
+        assertThat(command("history", "--reach", "/leaked")).contains("purged");
+    }
+
+    @Test
+    void noButtonActsOnAZnodeThatIsNotShownYet() throws Exception {
+        browser.run("location.hash = '#/znodes/shown'");
+        browser.awaitText("#gone", "Restore this znode");
+        holdResponses("GET", "znode?");
+        try {
+            browser.run("location.hash = '#/znodes/settings'");
+            awaitElement("#znode[inert]");
+            assertThat(browser.text("#path")).isEqualTo("/shown");
+        } finally {
+            releaseResponses();
+        }
+        browser.awaitText("#znode:not([inert]) #path", "/settings");
+    }
+
+    @Test
+    void aSecondQuestionDoesNotTakeOverTheAnswerToTheFirst() throws Exception {
+        set("/spared", "old");
+        choose("/spared");
+        edit("#value", "edited");
+        browser.click("#remove");
+        browser.awaitText("#question-text", "Delete /spared?");
+        browser.run("location.hash = '#/znodes/settings';"
+                + "return new Promise(resolve => addEventListener('hashchange', () => resolve()))");
+        assertThat(browser.text("#question-text")).contains("Delete /spared?");
+        browser.press(ESCAPE);
+        confirm("Leave /spared without saving?");
+
+        browser.awaitText("#path", "/settings");
+        assertThat(value("/spared")).isEqualTo("old");
+    }
+
+    @Test
+    void tabsSearchAndMenuWorkWithTheKeyboard() throws Exception {
+        choose("/settings");
+        tab("content");
+        browser.press(RIGHT);
+        browser.awaitText("#acl-summary", "world:anyone");
+        browser.press("/");
+        awaitElement("#search-text:focus");
+        try {
+            browser.resize(360, 800);
+            browser.click("#menu");
+            browser.awaitText("#views", "ENSEMBLE");
+            browser.press(ESCAPE);
+            assertThat(browser.text("#views")).isEmpty();
+        } finally {
+            browser.resize(1200, 800);
+        }
     }
 
     @Test
     void theEditorHighlightsChecksAndSearchesWithThePeersOwnFiles() throws Exception {
         browser.warnings();
         browser.reload();
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         set("/syntax", "pool.size=1");
         choose("/syntax");
         browser.awaitText("#value .ace_variable", "pool.size");
@@ -434,7 +602,7 @@ class ConsoleIT {
                 .asText();
         browser.photograph(PICTURES.resolve("delete-button.png"));
         browser.click("#cancel");
-        assertThat(colour).isEqualTo("rgb(171, 43, 32)");
+        assertThat(colour).isEqualTo("rgb(184, 40, 29)");
     }
 
     @Test
@@ -444,7 +612,7 @@ class ConsoleIT {
         set("/pushed", "rate=0");
         choose("/pushed");
         awaitTyped("rate=0");
-        unfold("#history");
+        tab("history");
         browser.awaitText("#reach", "The history begins at zxid");
         browser.awaitText("#revisions li:nth-child(2)", "rate=100 <b>€</b>");
         browser.photograph(PICTURES.resolve("history.png"));
@@ -461,7 +629,6 @@ class ConsoleIT {
         browser.awaitText("#revisions li:nth-child(1)", "deleted");
         browser.awaitText("#revisions li:nth-child(3)", "rate=0");
         assertThat(browser.text("#revisions")).as("a value alone has no ACL").doesNotContain("Restore");
-        browser.click("#history summary");
     }
 
     @Test
@@ -520,14 +687,14 @@ class ConsoleIT {
     void aZnodeIsCreatedAndDeleted() throws Exception {
         set("/parent", "");
         choose("/parent");
-        unfold("#new");
+        browser.click("#new");
         edit("#child-value", "born");
         browser.type("#child", "offspring" + ENTER);
         browser.awaitText("#path", "/parent/offspring");
         assertThat(value("/parent/offspring")).isEqualTo("born");
 
         choose("/parent/offspring");
-        unfold("#about");
+        tab("about");
         browser.click("#remove");
         browser.awaitText("#question-text", "Delete /parent/offspring? You can undo this.");
         browser.click("#agree");
@@ -585,7 +752,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(1) // for a tidy tree in light-znodes.png, the README's picture
+    @Order(1) // for a tidy tree in the screenshots
     void everyViewFitsAPhoneScreenAndSupportsDarkMode() throws Exception {
         FluxkeeperClient app = clientOfShownPeer()
                 .authenticate("user", "anna:" + annasToken)
@@ -608,13 +775,13 @@ class ConsoleIT {
         app.admin().setQuota("/config", new QuotaLimits(8L, null, 10L, 1024L)).block(SOON);
         choose("/config/limits");
         browser.type("#search-text", "x" + BACKSPACE);
-        unfold("#access");
+        tab("access");
         String ground = "return getComputedStyle(document.body).backgroundColor";
         try {
-            assertThat(browser.run(ground).asText()).isEqualTo("rgb(243, 245, 244)");
+            assertThat(browser.run(ground).asText()).isEqualTo("rgb(245, 247, 248)");
             visitAllViews("light", 1200, 720);
             browser.prefer("dark");
-            assertThat(browser.run(ground).asText()).isEqualTo("rgb(16, 20, 18)");
+            assertThat(browser.run(ground).asText()).isEqualTo("rgb(15, 20, 23)");
             visitAllViews("dark", 1200, 720);
             visitAllViews("phone", 360, 1200);
             view("znodes");
@@ -634,6 +801,8 @@ class ConsoleIT {
                 "peak",
                 "znodes",
                 "user:anna:cdrwa",
+                "past",
+                "reaches back to",
                 "peers",
                 "semanticsVersion",
                 "clients",
@@ -705,7 +874,7 @@ class ConsoleIT {
                 .block(SOON);
         client.raw().create("/crate", null, CreateMode.CONTAINER).block(SOON);
         choose("/fading");
-        unfold("#about");
+        tab("about");
         browser.awaitText("#znode", "TTL 2 h");
         choose("/crate");
         browser.awaitText("#znode", "container");
@@ -769,7 +938,7 @@ class ConsoleIT {
     void aclIsEditedUnlessItChangedMeanwhile() throws Exception {
         set("/guarded", "");
         choose("/guarded");
-        unfold("#access");
+        tab("access");
         browser.click("#acl [value=w]");
         command("setacl", "/guarded", "world:anyone:rw");
         browser.click("#acl-save");
@@ -823,7 +992,6 @@ class ConsoleIT {
         browser.click("#undo-change");
         browser.awaitText("#plan", "delete 1,103 znodes");
         assertThat(value("/obsolete/newer")).isEqualTo("by another client");
-        browser.click("#dismiss");
     }
 
     private static int childCount(String path) {
@@ -835,35 +1003,172 @@ class ConsoleIT {
                 .numChildren();
     }
 
-    private static void awaitPlan(String text) throws IOException, InterruptedException {
-        browser.awaitText("#plan", text);
+    private static void revert(String plan, String result) throws IOException, InterruptedException {
+        browser.awaitText("#plan", plan);
         browser.click("#revert");
-        confirm(text);
-        browser.awaitText("#done-text", "Reverted");
-        browser.awaitText("#plan", "nothing to revert");
+        confirm(plan);
+        browser.awaitText("#result-title", result);
+    }
+
+    /** Clicks the first button of the timeline's latest row for the path, once that row has the text. */
+    private static void review(String path, String text) throws IOException, InterruptedException {
+        String row = "#timeline:not([inert]) #events [data-path='" + path + "']";
+        browser.awaitText(row, text);
+        browser.click(row + " .button");
+    }
+
+    private static void assertInView(String selector) throws IOException, InterruptedException {
+        assertThat(browser.run("""
+                        const element = document.querySelector(arguments[0]), box = element.getBoundingClientRect();
+                        return element.contains(document.elementFromPoint(box.left + box.width / 2, box.bottom - 2));
+                        """, selector).asBoolean())
+                .as("%s is in view", selector)
+                .isTrue();
+    }
+
+    private static FluxkeeperClient clientNamed(String name) {
+        return clientOfShownPeer()
+                .authenticate("digest", name + ":secret")
+                .connect()
+                .block(SOON);
+    }
+
+    /** Rewrites the first children of the parent until it is disposed of. */
+    private static Disposable keepWriting(String parent, int children) {
+        return Flux.interval(Duration.ofMillis(10))
+                .onBackpressureDrop()
+                .concatMap(i -> client.raw().set(parent + "/item-" + i % children, bytes("offset " + i)), 1)
+                .subscribe();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     @Test
-    void aDeletionIsPickedFromTheTimelineAndAPartIsLeftOut() throws Exception {
-        createChildren("/picked/jobs", 5);
+    @Order(2) // so that the timeline of the whole tree has no rows of other tests
+    void twoAccidentsInABusyEnsembleAreFoundAndUndoneWithinTenClicks() throws Exception {
+        String good = "host=db-1\r\npool=50\r\n";
+        createChildren("/offsets", 30);
+        createChildren("/store/tenants", 1_500);
+        set("/store/config", good);
+        FluxkeeperClient deploy = clientNamed("deploy-7");
+        Disposable busy = keepWriting("/offsets", 30);
+        try {
+            deploy.raw().set("/store/config", bytes("host=db-1\r\npool=5\r\n")).block(SOON);
+            deploy.raw().deleteSubtree("/store/tenants").blockLast(SOON);
+            browser.run("location.hash = '#/past/'; window.clicks = 1; addEventListener('click', () => clicks++)");
+
+            browser.awaitText("#events", "1,501 znodes deleted by digest:deploy-7");
+            assertThatItFits("timeline", 1200);
+            review("/store/tenants", "1,501 znodes deleted");
+            browser.awaitText("#step-count", "1,501 of 1,501 znodes selected");
+            assertThat(browser.text("#past-title")).isEqualTo("Undelete /store/tenants");
+            assertInView("#revert");
+            revert("create 1,501 znodes", "Undeleted /store/tenants");
+
+            browser.click("#result-back");
+            review("/store/config", "1 change by digest:deploy-7");
+            browser.awaitText("#steps ins mark", "50");
+            assertThat(browser.text("#steps del")).isEqualTo("pool=5");
+            assertThat(browser.text("#steps")).contains("host=db-1\n").doesNotContain("\\u000");
+            assertThat(browser.text("#past-title")).matches("Revert /store/config to before .*\\d\\d:\\d\\d:\\d\\d");
+            revert("update 1 znode", "Reverted /store/config");
+        } finally {
+            busy.dispose();
+            deploy.close().block(SOON);
+        }
+
+        assertThat(browser.run("return clicks").asInt()).isLessThanOrEqualTo(10);
+        assertThat(childCount("/store/tenants")).isEqualTo(1_500);
+        assertThat(value("/store/config")).isEqualTo(good);
+    }
+
+    @Test
+    void theChartAndTheFieldsNarrowTheTimeline() throws Exception {
+        createChildren("/narrowed/a", 2);
+        createChildren("/narrowed/b", 3);
+        client.raw().deleteSubtree("/narrowed/a").blockLast(SOON);
+        client.raw().deleteSubtree("/narrowed/b").blockLast(SOON);
+        view("past");
+        browser.type("#past-path", "narrowed/b/" + ENTER);
+        browser.awaitText("#past-reach", "The past of /narrowed/b reaches");
+        assertThat(browser.text("#events")).contains("4 znodes deleted").doesNotContain("/narrowed/a");
+
+        browser.click("#deletes-plot .u-over");
+        awaitElement("#past-custom:not([hidden])");
+        assertThat(browser.run("return location.hash").asText()).startsWith("#/past/narrowed/b?from=2");
+
+        browser.run("location.hash = '#/past/narrowed?to=2001-01-01T00:00:00Z'");
+        browser.awaitText("#events", "No deletion or change is kept");
+        browser.click("#past-window [value='15m']");
+        browser.awaitText("#events", "/narrowed");
+    }
+
+    @Test
+    void anyOfManyZnodesIsUntickedAndTheResultRestoresWhatWasLeftOut() throws Exception {
+        createChildren("/picked/jobs", 150);
         client.raw().deleteSubtree("/picked/jobs").blockLast(SOON);
+        set("/picked/jobs", "");
+        set("/picked/jobs/item-1", "default");
         set("/picked/newer", "work");
         browser.run("location.hash = '#/past/picked'");
-        browser.awaitText("#events", "6 znodes deleted");
-        browser.photograph(PICTURES.resolve("timeline.png"));
-        browser.click("#events button[aria-label^='Undelete']");
-        browser.awaitText("#plan", "create 6 znodes");
-        browser.type("#except", "/picked/jobs/item-1");
-        browser.click("#past-title");
-        browser.awaitText("#plan-notes", "/picked/jobs/item-1: it is left out");
+        review("/picked/jobs", "151 znodes deleted");
+        browser.awaitText("#plan", "create 149 znodes");
+        browser.type("#step-filter", "item-99");
+        browser.click("#steps [data-path='/picked/jobs/item-99'] input");
+        revert("create 148 znodes", "Partly undeleted /picked/jobs");
+        browser.awaitText("#left-out", "/picked/jobs/item-99");
+        browser.awaitText("#left-out", "Overwrite restores it");
         browser.photograph(PICTURES.resolve("left-out.png"));
-        browser.click("#revert");
-        confirm("create 5 znodes");
-        browser.awaitText("#done-text", "Partly reverted");
+        assertThat(childCount("/picked/jobs")).isEqualTo(149);
 
-        assertThat(childCount("/picked/jobs")).isEqualTo(4);
+        browser.click("#restore-rest");
+        revert("create 1 znode and update", "Undeleted /picked/jobs");
+
+        assertThat(childCount("/picked/jobs")).isEqualTo(150);
+        assertThat(client.raw().get("/picked/jobs/item-1").block(SOON).stat().dataLength())
+                .isZero();
         assertThat(value("/picked/newer")).isEqualTo("work");
-        browser.click("#dismiss");
+    }
+
+    @Test
+    void withPartialARevertBesideARunningWriterSucceeds() throws Exception {
+        createChildren("/beside", 120);
+        set("/beside/config", "good");
+        String good =
+                client.raw().get("/beside/config").block(SOON).stat().mzxid().toString();
+        set("/beside/config", "bad");
+        for (int i = 0; i < 20; i++) {
+            set("/beside/item-" + (100 + i), "bad");
+        }
+        Disposable writer = keepWriting("/beside", 1);
+        try {
+            await().atMost(SOON)
+                    .until(() -> client.raw()
+                                    .get("/beside/item-0")
+                                    .block(SOON)
+                                    .stat()
+                                    .version()
+                            > 0);
+            browser.run("location.hash = '#/past/beside?at=' + arguments[0]", good);
+            browser.awaitText("#plan", "update 22 znodes");
+            browser.click("#revert");
+            set("/beside/item-0", "after the preview");
+            confirm("Revert /beside");
+            browser.awaitText("#revert-error", "Tick Partial");
+            assertInView("#revert-error");
+
+            browser.click("#partial");
+            browser.awaitText("#plan", "update 22 znodes");
+            set("/beside/item-0", "after the preview");
+            revert("update 22 znodes", "Partly reverted /beside");
+        } finally {
+            writer.dispose();
+        }
+        browser.awaitText("#left-out", "changed since the preview");
+        client.raw().sync().block(SOON);
+        assertThat(value("/beside/config")).isEqualTo("good");
     }
 
     @Test
@@ -879,7 +1184,7 @@ class ConsoleIT {
         browser.awaitText("#gone", "Restore this znode");
         browser.click("#restore-deleted");
         browser.awaitText("#events", "may have begun earlier");
-        browser.click("#events button[aria-label^='Undelete with']");
+        browser.click("#events [aria-label^='Review with the earlier']");
         browser.awaitText("#plan", "create 6 znodes");
     }
 
@@ -890,8 +1195,8 @@ class ConsoleIT {
         createChildren("/twice", 1);
         client.raw().deleteSubtree("/twice").blockLast(SOON);
         browser.run("location.hash = '#/past/twice'");
-        browser.awaitText("#events", "6 znodes deleted, 4 still missing");
-        browser.click("#events button[aria-label^='Undelete']");
+        browser.awaitText("#events", "4 still missing");
+        review("/twice", "2 znodes deleted");
         browser.awaitText("#plan", "create 2 znodes");
         browser.awaitText("#plan-warnings", "leaves out 4 znodes");
     }
@@ -910,22 +1215,25 @@ class ConsoleIT {
 
         browser.run("location.hash = '#/znodes/lost/config'");
         browser.awaitText("#gone", "Restore this znode");
-        unfold("#history");
+        tab("history");
         browser.awaitText("#revisions li:nth-child(1)", "Before this delete");
         browser.photograph(PICTURES.resolve("deleted.png"));
         browser.click("#revisions li:nth-child(1) button");
         browser.awaitText("#plan", "create 34 znodes");
         view("znodes");
-        browser.click("#history summary");
+        tab("content");
         browser.click("#restore-deleted");
-        awaitPlan("create 34 znodes");
+        revert("create 34 znodes", "Undeleted /lost/config");
 
         assertThat(childCount("/lost/config")).isEqualTo(33);
+        String undoOfTheRevert = browser.run("return document.getElementById('undo-revert').hash")
+                .asText();
         browser.run("location.hash = '#/znodes/lost/config/item-7'");
+        browser.awaitText("#path", "item-7");
+        tab("access");
         browser.awaitText("#acl-summary", "user:anna:cdrwa");
-        browser.click("#undo-change");
-        browser.awaitText("#news", "has been deleted");
-        browser.click("#dismiss");
+        browser.run("location.hash = arguments[0]", undoOfTheRevert);
+        revert("delete 34 znodes", "Reverted /lost/config");
     }
 
     @Test
@@ -942,47 +1250,62 @@ class ConsoleIT {
         choose("/site");
         browser.click("#to-past");
         browser.awaitText("#past-reach", "The past of /site reaches back to");
+        browser.click("#choose-point");
         browser.click("#earliest");
-        browser.awaitText("#past-tree", "/site did not exist then");
+        browser.awaitText("#plan-warnings", "/site did not exist at that point");
+        browser.click("#to-timeline");
+        browser.click("#choose-point");
         browser.run("document.getElementById('past-time').value = '2001-01-01T00:00'");
         browser.click("#past-time-form button");
-        browser.awaitText("#past-error", "reaches back only to");
+        browser.awaitText("#plan-error", "the earliest");
+        assertInView("#plan-error");
 
+        browser.click("#to-timeline");
+        browser.click("#choose-point");
         browser.type("#past-zxid", good + ENTER);
-        browser.awaitText("#plan-notes", "/site/limits: its old ACL is not restored");
-        browser.awaitText("#past-changes", markup + " deleted");
-        browser.awaitText("#past-changes", "value and ACL changed");
-        unfold("#past-changes [data-path='/site/limits']");
-        browser.awaitText("#past-changes .sides > :first-child", "<b>old</b>\\u202e");
-        browser.awaitText("#past-changes .sides > :last-child", "new");
+        String limits = "#steps [data-path='/site/limits']";
+        browser.awaitText(limits, "its old ACL is not restored");
+        browser.awaitText(limits + " ins", "<b>old</b>\\u202e");
+        browser.awaitText(limits + " del", "new");
+        browser.awaitText(limits, "ACL world:anyone:cdrwa");
+        browser.awaitText("#steps", markup);
+        try {
+            assertThatItFits("undo", 1200);
+            browser.resize(360, 700);
+            assertThatItFits("phone-undo", 360);
+            assertInView("#revert");
+        } finally {
+            browser.resize(1200, 800);
+        }
+        tab("past-tree");
         browser.awaitText("#past-tree", "<img src=x>");
         unfold("#past-tree li:first-child details");
         browser.awaitText("#past-tree", "gone");
         assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
                         .asInt())
                 .isZero();
-        try {
-            browser.resize(1200, 1100);
-            assertThatItFits("undo", 1200);
-            browser.resize(360, 1900);
-            assertThatItFits("phone-undo", 360);
-        } finally {
-            browser.resize(1200, 800);
-        }
 
         set("/site/late", "");
+        set("/site/queue", "");
         browser.click("#revert");
         confirm("create 1 znode and update 1 znode");
         browser.awaitText("#revert-error", "has changed since the preview");
+        browser.awaitText("#plan", "delete 2 znodes");
+        tab("exceptions");
+        browser.type("#except", "/site/queue");
+        browser.click("#past-title");
         browser.awaitText("#plan", "delete 1 znode");
         browser.click("#reopen");
-        awaitPlan("delete 1 znode");
-        assertThat(childCount("/site")).isEqualTo(2);
+        revert("delete 1 znode", "Partly reverted /site");
+        assertThat(childCount("/site")).isEqualTo(3);
         assertThat(value("/site/limits")).isEqualTo("<b>old</b>\u202e");
         set("/site/limits", "writable again");
 
+        browser.click("#result-back");
         browser.click("#purge");
-        confirm("Erase the past of /site");
+        browser.press("/site");
+        browser.awaitText("#purge-effects", "at and below /site");
+        browser.click("#purge-confirm");
         browser.awaitText("#past-reach", "dropped or purged");
     }
 
@@ -1012,14 +1335,13 @@ class ConsoleIT {
         set("/repaired", "{}");
         choose("/repaired");
         awaitTyped("{}");
-        unfold("#history");
+        tab("history");
         browser.awaitText("#revisions li:nth-child(2)", "{broken");
         browser.click("#revisions li:nth-child(2) button");
         confirm("Set /repaired");
         browser.awaitText("#question-text", "not valid JSON");
         browser.click("#cancel");
         assertThat(value("/repaired")).isEqualTo("{}");
-        browser.click("#history summary");
     }
 
     @Test
@@ -1170,7 +1492,7 @@ class ConsoleIT {
         assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
                         .asInt())
                 .isZero();
-        assertThat(browser.run("return document.title").asText()).isEqualTo("Fluxkeeper");
+        assertThat(browser.run("return document.title").asText()).isEqualTo("Znodes · Fluxkeeper");
     }
 
     @Test
@@ -1180,7 +1502,7 @@ class ConsoleIT {
                 .create("/forged", null, CreateMode.PERSISTENT, List.of(forged))
                 .block(SOON);
         choose("/forged");
-        unfold("#access");
+        tab("access");
         browser.awaitText("#acl-summary", "sasl:x\\u000aworld:anyone:r");
 
         browser.click("#acl [value=w]");
@@ -1320,18 +1642,19 @@ class ConsoleIT {
             writer.at("/outage").put("bad").block(SOON);
             writer.close().block(SOON);
             signInAsOperator(single, peer);
-            browser.awaitText("#link", "live");
+            browser.awaitText("#link", "Live");
             view("past");
             browser.type("#past-path", "outage/" + ENTER);
             browser.awaitText("#past-reach", "The past of /outage reaches back to");
+            browser.click("#choose-point");
             browser.type("#past-zxid", good + ENTER);
             browser.awaitText("#plan", "update 1 znode");
             browser.click("#revert");
 
             single.kill(peer).block(SOON);
             confirm("Revert /outage");
-            browser.awaitText("#done-text", "may or may not have been applied");
-            browser.awaitText("#past-error", "cannot be reached");
+            browser.awaitText("#revert-error", "may or may not have been applied");
+            browser.awaitText("#plan-error", "cannot be reached");
             single.restart(peer).block(SOON);
 
             browser.awaitText("#plan", "update 1 znode");
@@ -1385,7 +1708,7 @@ class ConsoleIT {
 
         set("/after", "the leader");
         browser.awaitText("#tree", "after"); // can only come from the change stream
-        browser.awaitText("#link", "live");
+        browser.awaitText("#link", "Live");
         choose("/after");
         awaitTyped("the leader");
         edit("#value", "its successor");
