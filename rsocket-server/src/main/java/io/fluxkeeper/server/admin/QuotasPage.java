@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.core.ByteSizes;
 import io.fluxkeeper.core.replica.contract.ReplicaInspector;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
@@ -76,13 +77,22 @@ public record QuotasPage(AdminQuery adminQuery, LocalAdminClient client) impleme
         query.allowOnly(Set.of("path", "softCount", "softBytes", "hardCount", "hardBytes"));
         QuotaLimits limits = new QuotaLimits(
                 limit(query, "softCount"),
-                limit(query, "softBytes"),
+                size(query, "softBytes"),
                 limit(query, "hardCount"),
-                limit(query, "hardBytes"));
+                size(query, "hardBytes"));
         if (limits.equals(QuotaLimits.NONE)) {
             throw new AdminRequestException("a quota must have at least one limit");
         }
         return limits;
+    }
+
+    private static @Nullable Long size(AdminRequest query, String name) {
+        String text = query.text(name);
+        try {
+            return text == null ? null : ByteSizes.parse(text);
+        } catch (IllegalArgumentException wrong) {
+            throw new AdminRequestException(name + ": " + wrong.getMessage());
+        }
     }
 
     private static @Nullable Long limit(AdminRequest query, String name) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.config;
 
+import io.fluxkeeper.core.ByteSizes;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.protocol.ApiCodec;
@@ -220,7 +221,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Duration> READ_WAIT = key("replica.readWait", "5s", TIME, ConfigValues::duration);
     public static final ConfigKey<Integer> SUBSCRIPTIONS_MAX = count("replica.subscriptionsMax", "250000");
     public static final ConfigKey<Long> CHANGE_LOG_MEMORY =
-            key("replica.changeLogMemory", "8MiB", SIZE, ConfigValues::bytes);
+            key("replica.changeLogMemory", "8MiB", SIZE, ByteSizes::parse);
     public static final ConfigKey<Long> VALUE_CACHE =
             key("replica.valueCache", "auto", SIZE_OR_AUTO, ConfigKey::valueCache);
     public static final ConfigKey<Integer> SLICE_MAX = count("replica.sliceMax", "1000");
@@ -255,7 +256,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Duration> SPACE_CHECK_INTERVAL =
             key("journal.spaceCheckInterval", "1s", TIME, ConfigValues::duration);
     public static final ConfigKey<Long> FREE_BYTES_MIN =
-            key("journal.freeBytesMin", "256MiB", SIZE, ConfigValues::bytes);
+            key("journal.freeBytesMin", "256MiB", SIZE, ByteSizes::parse);
 
     public static final ConfigKey<Long> COMMIT_BYTES =
             key("store.commitBytes", "auto", SIZE_OR_AUTO, ConfigKey::commitBytes);
@@ -337,21 +338,21 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     }
 
     private static long treeBytes(String text) {
-        return text.equalsIgnoreCase("auto") ? ReplicaConfig.Bounds.DEFAULT.treeBytesMax() : ConfigValues.bytes(text);
+        return text.equalsIgnoreCase("auto") ? ReplicaConfig.Bounds.DEFAULT.treeBytesMax() : ByteSizes.parse(text);
     }
 
     private static long valueCache(String text) {
         return text.equalsIgnoreCase("auto")
                 ? ReplicaConfig.Bounds.DEFAULT.valueCacheBytes()
-                : ConfigValues.bytes(text);
+                : ByteSizes.parse(text);
     }
 
     private static long commitBytes(String text) {
-        return text.equalsIgnoreCase("auto") ? StoreThread.Settings.DEFAULT.commitBytes() : ConfigValues.bytes(text);
+        return text.equalsIgnoreCase("auto") ? StoreThread.Settings.DEFAULT.commitBytes() : ByteSizes.parse(text);
     }
 
     private static long size(String text, long min, long max) {
-        long bytes = ConfigValues.bytes(text);
+        long bytes = ByteSizes.parse(text);
         if (bytes < min || bytes > max) {
             throw new IllegalArgumentException();
         }

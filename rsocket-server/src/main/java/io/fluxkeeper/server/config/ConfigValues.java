@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.config;
 
+import io.fluxkeeper.core.ByteSizes;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
@@ -115,23 +116,8 @@ final class ConfigValues {
         return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
     }
 
-    static long bytes(String text) {
-        Matcher quantity = QUANTITY.matcher(text);
-        require(quantity.matches());
-        long amount = Long.parseLong(quantity.group(1));
-        int shift = switch (quantity.group(2).toLowerCase(Locale.ROOT)) {
-            case "", "b" -> 0;
-            case "kib", "k" -> 10;
-            case "mib", "m" -> 20;
-            case "gib", "g" -> 30;
-            default -> throw new IllegalArgumentException("the unit of a size must be B, KiB, MiB or GiB");
-        };
-        require(amount <= Long.MAX_VALUE >> shift);
-        return amount << shift;
-    }
-
     static long rate(String text) {
-        long bytes = bytes(text);
+        long bytes = ByteSizes.parse(text);
         require(bytes >= 1 << 10);
         return bytes;
     }

@@ -133,6 +133,12 @@ class ServerConfigTest {
     }
 
     @Test
+    void sizesTakeDecimalUnitsAndThoseOfKubernetes() {
+        assertThat(of("limits.requestBytesMax: 4MB").requestBytesMax()).isEqualTo(4_000_000);
+        assertThat(of("limits.watchBytesMax: 512Mi").watchBytesMax()).isEqualTo(512 << 20);
+    }
+
+    @Test
     void refusesAFileThatCannotBeRead(@TempDir Path directory) {
         assertThatThrownBy(() -> ConfigText.ofFile(directory))
                 .isInstanceOf(ConfigException.class)

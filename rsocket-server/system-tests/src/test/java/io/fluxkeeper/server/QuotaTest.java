@@ -136,6 +136,10 @@ class QuotaTest {
                         "{\"path\":\"/app\",\"znodes\":1,\"bytes\":3,\"softZnodesMax\":null,\"softBytesMax\":5,"
                                 + "\"znodesMax\":null,\"bytesMax\":100}\n",
                         ""));
+        assertThat(run("--json", "quota", "--bytes", "4MB", "--soft-bytes", "1Ki", "/app")
+                        .out())
+                .contains(":4000000", ":1024");
+        assertThat(run("quota", "--znodes", "1k", "/app").code()).isEqualTo(2);
         assertThat(run("quota", "--bytes", "many", "/app").err())
                 .contains("a quota limit must be 0 or more, or none for no limit, not 'many'");
         assertThat(run("quota", "--delete", "--bytes", "1", "/app").code()).isEqualTo(2);

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.core.ByteSizes;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -142,21 +143,33 @@ final class Arguments {
     }
 
     /** Parses a quota limit; {@link #NONE} means unlimited. */
-    static final class LimitConverter implements ITypeConverter<Long> {
+    static class LimitConverter implements ITypeConverter<Long> {
         static final long NONE = -1;
 
+        long parse(String text) {
+            return Long.parseLong(text);
+        }
+
         @Override
-        public Long convert(String text) {
+        public final Long convert(String text) {
             try {
-                long limit = text.equals("none") ? NONE : Long.parseLong(text);
+                long limit = text.equals("none") ? NONE : parse(text);
                 if (limit >= 0 || text.equals("none")) {
                     return limit;
                 }
-            } catch (NumberFormatException notANumber) {
+            } catch (IllegalArgumentException notANumber) {
                 // The exception below reports the invalid number.
             }
             throw new TypeConversionException(
                     "a quota limit must be 0 or more, or none for no limit, not '" + text + "'");
+        }
+    }
+
+    /** Parses a quota limit that may have a unit of size. */
+    static final class SizeLimitConverter extends LimitConverter {
+        @Override
+        long parse(String text) {
+            return ByteSizes.parse(text);
         }
     }
 

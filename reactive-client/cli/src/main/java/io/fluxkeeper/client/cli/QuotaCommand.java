@@ -39,8 +39,8 @@ final class QuotaCommand extends ServiceCommand {
                 names = "--bytes",
                 order = 2,
                 paramLabel = "N",
-                converter = Arguments.LimitConverter.class,
-                description = "The maximum total size of the subtree's data, in bytes.")
+                converter = Arguments.SizeLimitConverter.class,
+                description = "The maximum total size of the subtree's data, in bytes or with a unit, such as 5MB.")
         private @Nullable Long bytes;
 
         @Option(
@@ -55,7 +55,7 @@ final class QuotaCommand extends ServiceCommand {
                 names = "--soft-bytes",
                 order = 4,
                 paramLabel = "N",
-                converter = Arguments.LimitConverter.class,
+                converter = Arguments.SizeLimitConverter.class,
                 description = "Soft limit: the server logs a warning if the subtree has more bytes of data than this.")
         private @Nullable Long softBytes;
 

@@ -1,13 +1,11 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.core.ByteSizes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 record SettingChange(String name, long value, boolean bare) {
     private static final String UNDO_MILLIS = "undoMillis";
     private static final String UNDO_BYTES_MAX = "undoBytesMax";
-    private static final Pattern SIZE = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(B|[KMG](?:IB|B)?)");
 
     /** @throws IllegalArgumentException with a message for the user */
     static SettingChange parse(String text) {
@@ -35,7 +32,7 @@ record SettingChange(String name, long value, boolean bare) {
                 return new SettingChange(name, Durations.sum(value).toMillis(), false);
             }
             if (name.contains("Bytes")) {
-                return new SettingChange(name, bytesOf(value), false);
+                return new SettingChange(name, ByteSizes.parse(value), false);
             }
             throw new IllegalArgumentException(malformed(text).getMessage()
                     + (value.matches("[0-9.]+ ?[a-zA-Z]+") ? "; a unit needs a name with Millis or Bytes" : ""));
@@ -44,18 +41,6 @@ record SettingChange(String name, long value, boolean bare) {
 
     private static IllegalArgumentException malformed(String text) {
         return new IllegalArgumentException("a setting must be given as NAME=NUMBER, not '" + text + "'");
-    }
-
-    /** As in a peer's configuration, a single letter is a binary unit. */
-    private static long bytesOf(String text) {
-        Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
-        if (!size.matches()) {
-            throw new IllegalArgumentException(
-                    "a size must be a number with a unit, such as 512KiB, 8MiB or 1GiB, not '" + text + "'");
-        }
-        String unit = size.group(2);
-        BigDecimal one = BigDecimal.valueOf(unit.matches(".B") ? 1_000 : 1_024).pow("BKMG".indexOf(unit.charAt(0)));
-        return new BigDecimal(size.group(1)).multiply(one).longValue();
     }
 
     boolean boundsPast() {

@@ -15,6 +15,7 @@ class SettingChangeTest {
         "sessionTimeoutMillisMax=1m30s, 90000",
         "undoBytesMax=1.5GiB, 1610612736",
         "undoBytesMax=500MB, 500000000",
+        "undoBytesMax=512Mi, 536870912",
         "replyBytesTotalMax=8m, 8388608",
         "sessionsMax=7, 7"
     })

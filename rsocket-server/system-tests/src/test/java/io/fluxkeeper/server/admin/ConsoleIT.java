@@ -1130,7 +1130,7 @@ class ConsoleIT {
         set("/tenant", "12345");
         view("quotas");
         browser.type("[name=path]", "/tenant");
-        browser.type("[name=hardBytes]", "2048" + ENTER);
+        browser.type("[name=hardBytes]", "2KiB" + ENTER);
         browser.awaitText("#quota-table", "5 B of 2 KiB");
         browser.awaitText("#set-quota:invalid", "Set quota"); // the form has been cleared
         press("Edit the quota of /tenant");
