@@ -21,6 +21,7 @@ import io.fluxkeeper.server.tool.Tools;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -177,11 +178,13 @@ public final class Main {
                 commandLine.printVersionHelp(out);
                 return OK;
             }
-            ConfigText text = flags.toText();
+            List<String> warnings = new ArrayList<>();
+            ConfigText text = flags.toText(warnings::add);
             // Select the log format before parsing the configuration, which may log warnings.
             ProcessLogging.selectFormat(text);
             ServerConfig config = ServerConfig.of(text);
             ProcessLogging.reload(text.get(ConfigKey.AUDIT), config.data());
+            warnings.forEach(warning -> LoggerFactory.getLogger(Main.class).warn("{}", warning));
             Path overridden = flags.overriddenData();
             if (overridden != null) {
                 DataOverride.check(config, overridden);
@@ -191,7 +194,8 @@ public final class Main {
                 return printError(offline, TRY_AGAIN);
             }
             TakeOver takeOver = takeOverFlags.toTakeOver();
-            return run(takeOver.await(config, text, () -> warmUpForTakeOver(config)), takeOver, flags.hasNoFlags());
+            return run(
+                    takeOver.await(config, text, () -> warmUpForTakeOver(config)), takeOver, flags.configuresNothing());
         } catch (ParameterException invalid) {
             return printError(oneLine(invalid) + " (--help lists all flags)", WRONG_CONFIGURATION);
         } catch (ConfigException invalid) {

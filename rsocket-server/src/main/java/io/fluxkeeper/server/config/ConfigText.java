@@ -9,13 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/** Unparsed configuration values by key, from the configuration file and from flags. */
+/** Unparsed configuration values by key, from the configuration file, the environment and flags. */
 public final class ConfigText {
     private static final Set<ConfigKey<?>> LISTS = Set.of(
             ConfigKey.FOUND,
@@ -26,6 +29,9 @@ public final class ConfigText {
             ConfigKey.ZOOKEEPER_CIPHER_SUITES);
 
     private final Map<String, RawConfigValue> values = new TreeMap<>();
+
+    /** The environment variables that the file inserts into its values. */
+    private final Set<String> inserted = new HashSet<>();
 
     /** @throws ConfigException if the file is unreadable or empty, or has an unknown key */
     public static ConfigText ofFile(Path file) {
@@ -66,6 +72,22 @@ public final class ConfigText {
         both.values.putAll(values);
         both.values.putAll(other.values);
         return both;
+    }
+
+    /**
+     * Returns a copy in which the {@code FLUXKEEPER_CFG_} variables take precedence. A variable that the file inserts
+     * means only what the file makes of it.
+     *
+     * @param warnings receives a message for each such variable that names no key
+     */
+    public ConfigText overlaidByEnvironment(Map<String, String> environment, Consumer<String> warnings) {
+        Map<String, String> others = new HashMap<>(environment);
+        others.keySet().removeAll(inserted);
+        KeyVariables variables = new KeyVariables(others);
+        variables.warnings.forEach(warnings);
+        ConfigText ofVariables = new ConfigText();
+        ofVariables.values.putAll(variables.values);
+        return overlaidBy(ofVariables);
     }
 
     public boolean has(ConfigKey<?> key) {
@@ -164,6 +186,7 @@ public final class ConfigText {
             if (!typed) {
                 return scalar.asYaml();
             }
+            inserted.addAll(Variables.namesIn(scalar.typed()));
             try {
                 return Variables.expand(scalar.typed(), environment);
             } catch (IllegalArgumentException unknown) {

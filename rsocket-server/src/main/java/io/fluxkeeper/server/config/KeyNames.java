@@ -16,6 +16,14 @@ final class KeyNames {
                 .findFirst();
     }
 
+    /** Like {@link #find}, but also ignores the dots, which the name of an environment variable cannot have. */
+    static Optional<ConfigKey<?>> findIgnoringSections(String name) {
+        String plain = plain(name).replace(".", "");
+        return ConfigKey.all().stream()
+                .filter(key -> plain(key.name()).replace(".", "").equals(plain))
+                .findFirst();
+    }
+
     /** Whether the name is a section that contains keys. */
     static boolean isSection(String name) {
         String prefix = plain(name) + ".";

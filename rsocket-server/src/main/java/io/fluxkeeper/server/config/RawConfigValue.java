@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param text the literal text, with variables expanded
  * @param legacyText the value as older releases read it: YAML has converted numbers and booleans, and variables are not
  *     expanded
- * @param where the file and line, as a prefix for error messages; empty for a flag
+ * @param where the file and line or the variable, as a prefix for error messages; empty for a flag
  */
 record RawConfigValue(String text, String legacyText, String where) {
     static RawConfigValue of(String text) {

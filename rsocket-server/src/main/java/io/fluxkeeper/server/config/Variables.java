@@ -1,9 +1,13 @@
 package io.fluxkeeper.server.config;
 
 import io.fluxkeeper.link.process.SystemText;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,18 @@ final class Variables {
             reference.appendReplacement(expanded, Matcher.quoteReplacement(value(reference, environment)));
         }
         return reference.appendTail(expanded).toString();
+    }
+
+    /** Returns the names of the variables that the text refers to. */
+    static List<String> namesIn(String text) {
+        List<String> names = new ArrayList<>();
+        for (Matcher reference = REFERENCE.matcher(text); reference.find(); ) {
+            Stream.of("bare", "braced")
+                    .map(reference::group)
+                    .filter(Objects::nonNull)
+                    .forEach(names::add);
+        }
+        return names;
     }
 
     private static String value(Matcher reference, Map<String, String> environment) {

@@ -4,6 +4,7 @@ import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "All other settings are in the --config file; flags override it. Exit codes: 0 stopped, 1 could not start,",
-            "2 wrong configuration, 70 failed while running."
+            "All other settings are in the --config file. Variables such as FLUXKEEPER_CFG_LOG_FORMAT override it, and",
+            "flags override both. Exit codes: 0 stopped, 1 could not start, 2 wrong configuration, 70 failed while running."
         })
 public final class Flags {
     @Option(names = "--id", paramLabel = "ID", description = "The id of this peer, 1 to 255.")
@@ -109,8 +110,12 @@ public final class Flags {
         config = file;
     }
 
-    /** Whether there are no flags at all. */
-    public boolean hasNoFlags() {
+    /** Whether neither a flag nor an environment variable configures anything. */
+    public boolean configuresNothing() {
+        return hasNoFlags() && ConfigKey.all().stream().noneMatch(belowFlags(warning -> {})::has);
+    }
+
+    private boolean hasNoFlags() {
         return id == null
                 && ensemble == null
                 && data == null
@@ -126,8 +131,13 @@ public final class Flags {
                 && !acceptLoss;
     }
 
-    /** @throws io.fluxkeeper.server.config.ConfigException if the configuration file is unreadable or invalid */
-    public ConfigText toText() {
+    /**
+     * Merges the configuration file, the environment and the flags, each overriding the one before.
+     *
+     * @param warnings receives a message for each variable that is ignored
+     * @throws ConfigException if the configuration file is unreadable or invalid
+     */
+    public ConfigText toText(Consumer<String> warnings) {
         ConfigText text = new ConfigText();
         set(text, ConfigKey.ID, id);
         set(text, ConfigKey.ENSEMBLE, ensemble);
@@ -141,15 +151,20 @@ public final class Flags {
         set(text, ConfigKey.CONSENSUS, consensus);
         set(text, ConfigKey.ACCEPT_LOSS, acceptLoss ? "true" : null);
         set(text, ConfigKey.FOUND, found);
-        return config == null ? text : ConfigText.ofFile(config).overlaidBy(text);
+        return belowFlags(warnings).overlaidBy(text);
     }
 
-    /** Returns the configuration file's data directory if {@code --data} overrides it; otherwise null. */
+    private ConfigText belowFlags(Consumer<String> warnings) {
+        ConfigText file = config == null ? new ConfigText() : ConfigText.ofFile(config);
+        return file.overlaidByEnvironment(System.getenv(), warnings);
+    }
+
+    /** Returns the data directory of the file or the environment if {@code --data} overrides it; otherwise null. */
     public @Nullable Path overriddenData() {
-        if (config == null || data == null) {
+        if (data == null) {
             return null;
         }
-        ConfigText file = ConfigText.ofFile(config);
+        ConfigText file = belowFlags(warning -> {});
         try {
             return file.has(ConfigKey.DATA) ? file.get(ConfigKey.DATA) : null;
         } catch (ConfigException noDirectory) {

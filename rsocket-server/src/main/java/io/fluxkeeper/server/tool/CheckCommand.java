@@ -73,10 +73,10 @@ final class CheckCommand extends Tool {
         if (file != null) {
             flags.setConfig(file);
         }
-        if (flags.hasNoFlags()) {
+        if (flags.configuresNothing()) {
             throw new UsageException("name the configuration file to check");
         }
-        ConfigText text = flags.toText();
+        ConfigText text = flags.toText(warning -> out.println("warning: " + warning));
         ServerConfig config = ServerConfig.of(text);
         Path overridden = flags.overriddenData();
         if (overridden != null) {

@@ -42,7 +42,7 @@ public final class RestoreCommand extends Tool {
 
     @Override
     public void run(TerminalOutput out) {
-        ConfigText text = flags.toText();
+        ConfigText text = flags.toText(warning -> out.println("warning: " + warning));
         ProcessLogging.selectFormat(text);
         ServerConfig config = ServerConfig.of(text);
         ProcessLogging.reload();

@@ -8,7 +8,9 @@ import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +29,8 @@ class ContainerArgumentsIT {
 
     @TempDir
     Path directory;
+
+    private final Map<String, String> variables = new HashMap<>();
 
     @BeforeAll
     static void replaceLauncher() throws IOException {
@@ -74,21 +78,38 @@ class ContainerArgumentsIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FLUXKEEPER_CFG_DATA                          | /other  | server LISTEN
+            FLUXKEEPER_CFG_DATA                          | ''      | server LISTEN --data /data/peer
+            FLUXKEEPER_DATA                              | /other  | server LISTEN --data /data/peer
+            FLUXKEEPER_CFG_ENSEMBLE                      | 1=a:1:2 | server --data /data/peer
+            FLUXKEEPER_CFG_ZOOKEEPER_CLIENT_PORT_ADDRESS | a       | server --data /data/peer
+            FLUXKEEPER_CFG_ZOOKEEPER_CLIENT_PORT         | 2181    | server LISTEN --data /data/peer
+            """)
+    void aVariableOverridesTheDefaults(String name, String value, String expected) throws Exception {
+        variables.put(name, value);
+
+        assertThat(container("")).isEqualTo(expected.replace("LISTEN", LISTEN));
+    }
+
     @Test
     void theDataDirectoryOfAnEarlierImageStaysInUse() throws Exception {
         Files.createDirectory(directory.resolve("fluxkeeper-data"));
 
         assertThat(container("server --id 1")).doesNotContain("--data");
+        assertThat(container("")).endsWith("--data /data/peer");
     }
 
     /** Returns the launcher's arguments. The test's directory stands in for {@code /data}. */
     private String container(String arguments) throws IOException {
         Path program = home.resolve("bin")
                 .resolve(Path.of(instruction("ENTRYPOINT").get(0)).getFileName());
-        ChildProcess.Result result = Launcher.command(
+        Launcher container = Launcher.command(
                         program, arguments.isEmpty() ? instruction("CMD") : List.of(arguments.split(" ")))
-                .directory(directory)
-                .run(Installation.DEADLINE);
+                .directory(directory);
+        variables.forEach(container::environment);
+        ChildProcess.Result result = container.run(Installation.DEADLINE);
         assertThat(result.code()).as(result.output()).isZero();
         return result.output().strip().replace(directory.toRealPath().toString(), "/data");
     }
