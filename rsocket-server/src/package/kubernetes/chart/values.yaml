@@ -15,7 +15,9 @@ image:
 # A peer's memory request and limit: half for the heap, a quarter for network buffers, and a quarter for the JVM itself.
 # At least 1024.
 memoryMiB: 2048
+# The CPU request, and an optional limit. A throttled peer answers late, and can lose its leadership.
 cpu: 500m
+cpuLimit: ""
 jvmOptions: ""
 
 # Each peer's volume. Kubernetes does not allow changing these values after installation.
@@ -93,3 +95,17 @@ tolerations: []
 # For files that config names, such as access.jaas.
 extraVolumes: []
 extraVolumeMounts: []
+
+# A container's "env" and "envFrom", for the peers and the restore. FLUXKEEPER_CFG_ variables override config, so
+# FLUXKEEPER_CFG_TLS_KEY_PASSWORD can come from a Secret. They must not set the keys that the chart manages.
+extraEnv: []
+extraEnvFrom: []
+# More containers in each peer's pod. They can mount the volume "data" and extraVolumes. A pod is ready only if they are.
+sidecars: []
+
+# Override the probes' initialDelaySeconds, periodSeconds, timeoutSeconds, failureThreshold and successThreshold.
+livenessProbe: {}
+# Its initialDelaySeconds is at least dnsCacheSeconds.
+readinessProbe: {}
+# Any setting adds a startup probe of /livez.
+startupProbe: {}

@@ -84,7 +84,7 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 resources:
   requests: {cpu: {{ quote .Values.cpu }}, memory: {{ int .Values.memoryMiB }}Mi}
-  limits: {memory: {{ int .Values.memoryMiB }}Mi}
+  limits: { {{- with .Values.cpuLimit }}cpu: {{ quote . }}, {{ end }}memory: {{ int .Values.memoryMiB }}Mi}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
@@ -99,6 +99,26 @@ securityContext:
 {{- if .Values.tls.secretName }}
 - {name: FLUXKEEPER_CA, value: /tls/ca.crt}
 {{- end }}
+{{- end }}
+
+{{/* Ends the "env" of a container that reads the peer's configuration, and adds its "envFrom". */}}
+{{- define "fluxkeeper.extraEnv" -}}
+{{- range .Values.extraEnv }}
+  - {{ toJson . }}
+{{- end }}
+{{- with .Values.extraEnvFrom }}
+envFrom: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a probe's path, its default settings and the user's. */}}
+{{- define "fluxkeeper.probe" -}}
+httpGet: {path: {{ index . 0 }}, port: admin}
+{{- $settings := index . 1 }}
+{{- range $name, $value := index . 2 }}
+  {{- $_ := set $settings $name $value }}
+{{- end }}
+{{ toYaml $settings }}
 {{- end }}
 
 {{- define "fluxkeeper.mounts" -}}

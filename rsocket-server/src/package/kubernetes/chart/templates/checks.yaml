@@ -13,16 +13,27 @@
   {{- end }}
 {{- end }}
 
-{{- range list "id" "ensemble" "data" "client" "peer" "admin" "acceptLoss" "found" "zookeeper.clientPort" "tls.certificate" "tls.key" "tls.ca" "tls.clients" "tls.peers" }}
+{{- $managed := list "id" "ensemble" "data" "client" "peer" "admin" "acceptLoss" "found" "zookeeper.clientPort" "tls.certificate" "tls.key" "tls.ca" "tls.clients" "tls.peers" }}
+{{- range $managed }}
   {{- $path := splitList "." . }}
   {{- if hasKey (contains "." . | ternary (get $config (first $path) | default dict) $config) (last $path) }}
     {{- fail (printf "config.%s must not be set: the chart manages it (see values.yaml and kubernetes.md)" .) }}
   {{- end }}
 {{- end }}
-{{- range list "secureClientPort" "secureClientPortAddress" "clientPortAddress" }}
+{{- $zooKeeperPorts := list "secureClientPort" "secureClientPortAddress" "clientPortAddress" }}
+{{- range $zooKeeperPorts }}
   {{- if hasKey (get $config "zookeeper" | default dict) . }}
     {{- fail (printf "config.zookeeper.%s must not be set: ZooKeeper clients use port 2181, with TLS if tls.secretName is set" .) }}
   {{- end }}
+{{- end }}
+{{- $keys := printf "%s|zookeeper(%s)" (join "|" $managed) (join "|" $zooKeeperPorts) | replace "." "" }}
+{{- range .Values.extraEnv }}
+  {{- if regexMatch (printf "^(PEER|RELEASE|DOMAIN|FLUXKEEPERSERVEROPTS|FLUXKEEPERCFG(?i:%s))$" $keys) (regexReplaceAll "[-_.]" .name "") }}
+    {{- fail (printf "extraEnv must not set %s: the chart manages it (see values.yaml and kubernetes.md)" .name) }}
+  {{- end }}
+{{- end }}
+{{- if lt (dig "initialDelaySeconds" .Values.dnsCacheSeconds (.Values.readinessProbe | default dict) | int) (int .Values.dnsCacheSeconds) }}
+  {{- fail "readinessProbe.initialDelaySeconds must be at least dnsCacheSeconds, or a rollout could stop a pod before the others reach the last one" }}
 {{- end }}
 {{- if regexMatch "-Xm[sx]|(Max|Initial)HeapSize|MaxRAM|MaxDirectMemorySize" (.Values.jvmOptions | default "") }}
   {{- fail "jvmOptions must not size the memory: set memoryMiB, which also sets the container's limit" }}

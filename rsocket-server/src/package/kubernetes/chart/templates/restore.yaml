@@ -30,6 +30,7 @@ spec:
           command: [/etc/fluxkeeper/restore, {{ quote .Values.restore }}]
           env:
             {{- include "fluxkeeper.env" . | nindent 12 }}
+          {{- include "fluxkeeper.extraEnv" . | nindent 10 }}
           volumeMounts:
             {{- include "fluxkeeper.peerMounts" . | nindent 12 }}
             - {name: backups, mountPath: /backups, readOnly: true}

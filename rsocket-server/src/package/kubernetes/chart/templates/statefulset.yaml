@@ -47,6 +47,7 @@ spec:
             - {name: FLUXKEEPER_CERT, value: /tls/tls.crt}
             - {name: FLUXKEEPER_KEY, value: /tls/tls.key}
             {{- end }}
+          {{- include "fluxkeeper.extraEnv" . | nindent 10 }}
           ports:
             - {name: clients, containerPort: 7400}
             - {name: peers, containerPort: 7500}
@@ -54,18 +55,21 @@ spec:
             {{- if .Values.zookeeper.enabled }}
             - {name: zookeeper, containerPort: 2181}
             {{- end }}
+          {{- with .Values.startupProbe }}
+          startupProbe:
+            {{- include "fluxkeeper.probe" (list "/livez" (dict "periodSeconds" 10 "timeoutSeconds" 5) .) | nindent 12 }}
+          {{- end }}
           livenessProbe:
-            httpGet: {path: /livez, port: admin}
-            initialDelaySeconds: 30
-            periodSeconds: 10
-            timeoutSeconds: 5
+            {{- $defaults := dict "initialDelaySeconds" 30 "periodSeconds" 10 "timeoutSeconds" 5 }}
+            {{- include "fluxkeeper.probe" (list "/livez" $defaults .Values.livenessProbe) | nindent 12 }}
           readinessProbe:
-            httpGet: {path: /readyz, port: admin}
-            initialDelaySeconds: {{ .Values.dnsCacheSeconds }}
-            periodSeconds: 5
-            timeoutSeconds: 5
+            {{- $defaults = dict "initialDelaySeconds" .Values.dnsCacheSeconds "periodSeconds" 5 "timeoutSeconds" 5 }}
+            {{- include "fluxkeeper.probe" (list "/readyz" $defaults .Values.readinessProbe) | nindent 12 }}
           volumeMounts:
             {{- include "fluxkeeper.peerMounts" . | nindent 12 }}
+        {{- range .Values.sidecars }}
+        - {{ toJson . }}
+        {{- end }}
       volumes:
         {{- include "fluxkeeper.peerVolumes" . | nindent 8 }}
   volumeClaimTemplates:

@@ -8,6 +8,8 @@ import io.fluxkeeper.server.kubernetes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +27,8 @@ class HelmChartIT extends Installation {
             "replicas=5,tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"
                     + "backup.claimName=backups,backup.tokenSecretName=token,backup.certificateSecretName=job,"
                     + "image.repository=registry:5000/fk,cpu=1.5,storage.size=1500Mi,backup.schedule=@daily,terminationGracePeriodSeconds=90,"
+                    + "cpuLimit=2,extraEnv[0].name=TZ,extraEnv[0].value=UTC,extraEnvFrom[0].secretRef.name=keys,"
+                    + "livenessProbe.failureThreshold=6,startupProbe.failureThreshold=60,"
                     + "extraVolumes[0].name=jaas,extraVolumes[0].secret.secretName=jaas,"
                     + "extraVolumeMounts[0].name=jaas,extraVolumeMounts[0].mountPath=/jaas";
 
@@ -48,7 +52,7 @@ class HelmChartIT extends Installation {
             strings = {
                 "replicas=3",
                 "replicas=1,zookeeper.enabled=false,networkPolicy.enabled=false",
-                "config=null,podAnnotations=null,jvmOptions=null",
+                "config=null,podAnnotations=null,jvmOptions=null,readinessProbe=null,extraEnv=null",
                 EVERYTHING,
                 EVERYTHING + ",restore=file"
             })
@@ -73,6 +77,12 @@ class HelmChartIT extends Installation {
             tls.secretName=tls,tls.peers=null           | peers
             fullnameOverride=Shop                       | must start with a letter
             cpu=2cores                                  | cpu
+            readinessProbe.initialDelaySeconds=0        | at least dnsCacheSeconds
+            cpuLimit=2cores                             | cpuLimit
+            livenessProbe.period=5                      | period
+            extraEnv[0].name=FLUXKEEPER_SERVER_OPTS     | extraEnv must not set FLUXKEEPER_SERVER_OPTS
+            extraEnv[0].name=FLUXKEEPER_CFG_ACCEPT_LOSS | extraEnv must not set FLUXKEEPER_CFG_ACCEPT_LOSS
+            extraEnv[0].name=FLUXKEEPER_CFG_TLS_PEERS   | extraEnv must not set FLUXKEEPER_CFG_TLS_PEERS
             backup.schedule=daily                       | schedule
             config.acceptLoss=true                      | config.acceptLoss must not be set
             config.tls.clients=required                 | config.tls.clients must not be set
@@ -103,6 +113,34 @@ class HelmChartIT extends Installation {
                 .contains("-XX:MaxDirectMemorySize=512m", "limits: {memory: 2Gi}");
         assertThat(cluster.run(template("memoryMiB=4096")))
                 .contains("-Xmx2048m -XX:MaxDirectMemorySize=1024m", "limits: {memory: 4096Mi}");
+    }
+
+    @Test
+    void thePodTakesVariablesSidecarsACpuLimitAndProbeSettings() throws IOException {
+        Path values = Files.writeString(directory.resolve("values.yaml"), """
+                cpuLimit: 1500m
+                extraEnv: [{name: FLUXKEEPER_CFG_TLS_KEY_PASSWORD, valueFrom: {secretKeyRef: {name: keys, key: tls}}}]
+                extraEnvFrom: [{configMapRef: {name: tuning}}]
+                sidecars: [{name: logs, image: shipper}]
+                livenessProbe: {periodSeconds: 20}
+                readinessProbe: {failureThreshold: 7}
+                startupProbe: {failureThreshold: 60}
+                """);
+        String peer = ".spec.template.spec.containers[0]";
+        String fields = Stream.of(
+                        "..containers[*].name",
+                        peer + ".resources.limits.cpu",
+                        "..secretKeyRef.name",
+                        "..configMapRef.name",
+                        "..livenessProbe['periodSeconds','timeoutSeconds']",
+                        "..readinessProbe['failureThreshold','initialDelaySeconds']",
+                        "..startupProbe.failureThreshold",
+                        "..startupProbe.httpGet.path")
+                .collect(Collectors.joining("};{", "{", "}"));
+
+        assertThat(cluster.run("helm template a kubernetes/chart -s templates/statefulset.yaml -f " + values
+                        + " | kubectl create --dry-run=server -f - -o jsonpath=\"" + fields + "\" 2> /dev/null"))
+                .isEqualTo("peer logs;1500m;keys;tuning;20 5;7 30;60;/livez");
     }
 
     @Test
