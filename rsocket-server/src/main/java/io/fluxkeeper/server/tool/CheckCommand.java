@@ -1,14 +1,18 @@
 package io.fluxkeeper.server.tool;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.OperatingSystemMXBean;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.AlgorithmFile;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.EnsembleFile;
+import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.server.StartException;
@@ -30,10 +34,12 @@ import io.fluxkeeper.server.runtime.TlsPorts;
 import io.fluxkeeper.server.takeover.TakeOverFlags;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -95,6 +101,10 @@ final class CheckCommand extends Tool {
                 && (tls == null || tls.clients() == TlsUse.OFF || tls.files().ca() == null)) {
             out.println("warning: access.required names x509, but client certificates need tls.clients and tls.ca");
         }
+        if (config.access().required().contains("sasl") && config.sasl() == null) {
+            out.println("warning: access.required names sasl, but no client can use SASL without access.jaas");
+        }
+        checkHeap(out);
         String offline = NetworkWait.problem(config);
         if (offline != null) {
             out.println("warning: on this machine, " + offline);
@@ -164,12 +174,46 @@ final class CheckCommand extends Tool {
                 throw new ConfigException(
                         "id: " + logged + " has the data of peer " + writer + ", not of peer " + config.id());
             }
+            if (writer != null && Files.exists(config.data())) {
+                checkStateFile(config, out);
+            }
         } catch (DataDirectoryException misplaced) {
             throw new ConfigException(String.valueOf(misplaced.getMessage()));
         } catch (AccessDeniedException denied) {
             throw new ConfigException("data: " + Tools.describe(denied) + "; the peer's user must own its files");
         } catch (IOException unreadable) {
             // A running peer may just have deleted a segment. Damage is for `verify` to find.
+        }
+    }
+
+    private static void checkStateFile(ServerConfig config, TerminalOutput out) {
+        try {
+            FileSystemPort files = SplitDirectories.of(new DiskFiles(config.data()), config.journalDirectory());
+            String state = AcknowledgedLog.read(files, config.id()).stateFile();
+            // Read the name again, because a running peer may just have replaced the file.
+            if (!state.isEmpty()
+                    && !Files.exists(config.data().resolve(state))
+                    && state.equals(AcknowledgedLog.read(files, config.id()).stateFile())) {
+                out.println("warning: data: the state file " + state + " is missing from " + config.data()
+                        + ", so a voter will refuse to start; put the file back, or replace the peer's data");
+            }
+        } catch (NoSuchFileException trimmed) {
+            // A running peer has just deleted a segment.
+        } catch (IOException unreadable) {
+            out.println("warning: data: cannot look for the state file: " + Tools.describe(unreadable));
+        }
+    }
+
+    /** In a container, the JVM reports the container's limit as the machine's memory. */
+    private static void checkHeap(TerminalOutput out) {
+        long memory =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        long heap = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .getVMOption("MaxHeapSize")
+                .getValue());
+        if (heap > memory) {
+            out.println("warning: the heap may grow to " + (heap >> 20) + " MiB, but this machine or container has "
+                    + (memory >> 20) + " MiB; lower -Xmx to about half of that");
         }
     }
 

@@ -269,6 +269,13 @@ class MainTest {
     }
 
     @Test
+    void checkWarnsIfNoClientCanAuthenticateWithTheRequiredSasl() throws IOException {
+        assertThat(check("{data: DIR/data, access.required: sasl}")).isZero();
+
+        assertThat(text(out)).contains("warning: access.required names sasl");
+    }
+
+    @Test
     void checkCreatesNothing() throws IOException {
         assertThat(check("{data: DIR/data, journal.directory: DIR/journal, audit: DIR/logs/audit}"))
                 .isZero();
