@@ -26,31 +26,65 @@ YOUNG_SIZE='-Xmn|-XX:((Max)?NewSize|NewRatio|OldSize|G1(Max)?NewSizePercent)'
 FREE_RATIO='-XX:M(in|ax)HeapFreeRatio'
 TENURING='-XX:((Max|Initial)TenuringThreshold|[+-](Always|Never)Tenure)'
 HUGE_PAGES='-XX:[+-]Use(TransparentHugePages|LargePages|HugeTLBFS|SHM)'
+# Options that open a port, write a file, run a command, or fill the memory at once. Two processes cannot share them.
+PEER_ONLY='-(javaagent|agentlib|agentpath|Xrun|Xdebug|Xlog|verbose)'
+PEER_ONLY+='|-D(com[.]sun[.]management[.]|logback[.]configurationFile|java[.]util[.]logging[.]config)'
+PEER_ONLY+='|-XX:[+]?(ManagementServer|PrintGC|Log|(Start)?FlightRecord|HeapDump|ErrorFile|On(OutOfMemory)?Error'
+PEER_ONLY+='|PerfDataSave|ArchiveClassesAtExit|AutoCreateSharedArchive|DumpLoadedClassList|AOTCacheOutput'
+PEER_ONLY+='|AlwaysPreTouch|UseLargePages|UseHugeTLBFS|AllocateHeapAt)'
 
 # Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
 options=(-Dsun.misc.unsafe.memory.access=allow)
 
-# expand TEXT [DEPTH [PREFIX]]: prints the options in TEXT and in the files that it names, separated by spaces
-expand() {
-  local word depth=${2:-0}
-  set -f
-  for word in ${1//[\"\'$'\r']/}; do
+# split_options TEXT [DEPTH [PREFIX]]: appends the options in TEXT and in the files that it names to $words, unquoted
+split_options() {
+  local text=$1 depth=${2:-0} word part
+  local first=$'^[[:space:]]*("[^"]*"|\'[^\']*\'|[^[:space:]"\']+|["\'])(.*)$'
+  while [[ $text =~ $first ]]; do
+    word=''
+    while [[ $text =~ $first ]]; do
+      part=${BASH_REMATCH[1]} text=${BASH_REMATCH[2]}
+      case $part in
+        [\"\']?*) part=${part:1:${#part}-2} ;;
+        *\#*) ((depth == 0)) || part=${part%%#*} text='' ;; # a comment in a file
+      esac
+      word+=$part
+      [[ $text != [[:space:]]* ]] || break
+    done
     case $word in
-      @*) expand_file "${word#@}" "$depth" ;;
-      -XX:VMOptionsFile=*) expand_file "${word#*=}" "$depth" ;;
-      -XX:Flags=*) expand_file "${word#*=}" "$depth" -XX: ;;
-      *) printf '%s ' "${3:-}$word" ;;
+      '') ;;
+      @*) split_file "${word#@}" "$depth" "$word" ;;
+      -XX:VMOptionsFile=*) split_file "${word#*=}" "$depth" "$word" ;;
+      -XX:Flags=*) split_file "${word#*=}" "$depth" "$word" -XX: ;;
+      *) words+=("${3:-}$word") ;;
     esac
   done
 }
 
-# expand_file FILE [DEPTH [PREFIX]]: leaves it to the JVM to report an unreadable file
+# split_file FILE DEPTH OPTION [PREFIX]: keeps the OPTION that names an unreadable file, so that the JVM reports it
+split_file() {
+  local line
+  if [[ -f $1 && -r $1 && $2 -lt $FILE_DEPTH_MAX ]]; then
+    while read -r line || [ -n "$line" ]; do
+      split_options "$line" $(($2 + 1)) "${4:-}"
+    done < "$1"
+  else
+    words+=("$3")
+  fi
+}
+
+# expand TEXT: prints the options in TEXT and in the files that it names, separated by spaces
+expand() {
+  local words=()
+  split_options "$1"
+  printf '%s ' ${words[@]+"${words[@]}"}
+}
+
+# expand_file FILE: the same for one file
 expand_file() {
-  local line depth=${2:-0}
-  [[ -f $1 && -r $1 && $depth -lt $FILE_DEPTH_MAX ]] || return 0
-  while read -r line || [ -n "$line" ]; do
-    expand "${line%%#*}" $((depth + 1)) "${3:-}"
-  done < "$1"
+  local words=()
+  split_file "$1" 0 ''
+  printf '%s ' ${words[@]+"${words[@]}"}
 }
 
 # read_user_options OPTIONS: sets $user to these and the JVM's own variables, in the JVM's order of precedence
@@ -126,6 +160,28 @@ add_server_options() {
   # Repeat the user's heap size, because the command line overrides JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS.
   for option in $user; do
     ! has "$MAX_HEAP" "$option" || options+=("$option")
+  done
+}
+
+# choose_tool_options OVERRIDES: sets $tool_options to all that the JVM would get, without PEER_ONLY, as the lines of an
+# @-file. They replace $options and the JVM's variables.
+choose_tool_options() {
+  local option words=()
+  split_options "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+  for option in "${options[@]}"; do
+    if [[ $option == @* ]]; then split_file "${option#@}" 0 "$option"; else words+=("$option"); fi
+  done
+  # The launcher splits its own variables at whitespace, and takes quotes literally.
+  for option in $1; do
+    if has '@|-XX:(VMOptionsFile|Flags)=' "$option"; then split_options "$option"; else words+=("$option"); fi
+  done
+  split_options "${_JAVA_OPTIONS:-}"
+  options=() user=''
+  for option in "${words[@]}"; do
+    [[ ! $option =~ ^($PEER_ONLY) ]] || continue
+    user+=" $option"
+    option=${option//\\/\\\\}
+    tool_options+=\"${option//\"/\\\"}\"$'\n'
   done
 }
 

@@ -93,6 +93,43 @@ class LauncherScriptIT {
         assertThat(flags.contains("-XX:+UseTransparentHugePages")).isEqualTo(onRequest);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FLUXKEEPER_SERVER_OPTS | @user.options                  | server check
+            FLUXKEEPER_SERVER_OPTS | -XX:VMOptionsFile=user.options | server import-zookeeper
+            JDK_JAVA_OPTIONS       | @user.options                  | server --version
+            _JAVA_OPTIONS          | -XX:VMOptionsFile=user.options | server verify
+            JAVA_TOOL_OPTIONS      | -XX:VMOptionsFile=user.options | backup --help
+            """)
+    void toolGetsThePeersOptionsExceptThoseWithSideEffects(String variable, String options, String command)
+            throws IOException {
+        List<String> ofPeer = List.of(
+                "-javaagent:exporter.jar=9404",
+                "-agentlib:jdwp=address=5005",
+                "-Dcom.sun.management.jmxremote",
+                "-Dlogback.configurationFile=peer.xml",
+                "-Xloggc:gc.log",
+                "-XX:StartFlightRecording=filename=peer.jfr",
+                "-XX:+HeapDumpOnOutOfMemoryError",
+                "-XX:+AlwaysPreTouch");
+        Files.writeString(
+                temporary.resolve("user.options"),
+                "-Xmx3g -Dstore=\"my #1 *\"\r\n-XX:OnError='stop -Dpeer' -XX:UseAVX=2 " + String.join("\n", ofPeer));
+        script("java", """
+                for word in "$@" $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS; do
+                  case $word in @/dev/*) tr -d '"' < "${word#@}" ;; *) echo "visible: $word" ;; esac
+                done""");
+        Launcher tool = launcher(command.split(" ")[0])
+                .arguments(command.split(" ")[1])
+                .environment("JAVA_HOME", home.toString())
+                .environment(variable, options);
+
+        assertThat(run(tool).lines())
+                .contains("-Xmx3g", "-Dstore=my #1 *", "-XX:UseAVX=2")
+                .doesNotContainAnyElementsOf(ofPeer)
+                .noneMatch(line -> line.matches(".*(user.options|OnError|-Dpeer|visible: -Dstore).*"));
+    }
+
     @Test
     void commandAcceptsAnotherCollector() {
         run(launcher("get").environment("FLUXKEEPER_OPTS", "-XX:+UseG1GC -version"));

@@ -86,7 +86,8 @@ class PackageIT {
     private void assertArchived(Path home, String className) throws Exception {
         assertThat(run(command(temporary, home.resolve("bin/archive-classes")))).isEmpty();
 
-        for (String[] command : new String[][] {{"--version"}, {"server", "--version"}}) {
+        // Without a peer's flag, `server --version` counts as a tool, which gets no -Xlog.
+        for (String[] command : new String[][] {{"--version"}, {"server", "--id=1", "--version"}}) {
             Launcher strict = command(temporary, home.resolve("bin/fluxkeeper"), List.of(command));
             for (String options : List.of("FLUXKEEPER_OPTS", "FLUXKEEPER_SERVER_OPTS")) {
                 strict.environment(options, "-Xmx512m -Xshare:on -Xlog:class+load:file=classes.log");
