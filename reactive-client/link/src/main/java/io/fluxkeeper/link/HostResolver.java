@@ -2,6 +2,7 @@ package io.fluxkeeper.link;
 
 import io.netty.channel.EventLoop;
 import io.netty.resolver.AddressResolverGroup;
+import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -30,10 +32,13 @@ public final class HostResolver implements AutoCloseable {
 
     private final HostsFile hosts;
     private final AddressResolverGroup<InetSocketAddress> dns;
+    /** Returns the domains in which to search for a name that {@link #dns} does not find. May block. */
+    private final Callable<List<String>> searchList;
 
-    private HostResolver(HostsFile hosts, AddressResolverGroup<InetSocketAddress> dns) {
+    HostResolver(HostsFile hosts, AddressResolverGroup<InetSocketAddress> dns, Callable<List<String>> searchList) {
         this.hosts = hosts;
         this.dns = dns;
+        this.searchList = searchList;
     }
 
     /**
@@ -47,16 +52,17 @@ public final class HostResolver implements AutoCloseable {
         }
         // Disable Netty's own hosts file lookup, because Netty caches the file and would return stale entries.
         // addressesOf() reads the current file before it queries DNS.
-        return with(
+        return new HostResolver(
                 hosts,
                 NameResolverProvider.builder()
                         .hostsFileEntriesResolver((name, types) -> null)
                         .build()
-                        .newNameResolverGroup(loops, LoopResources.DEFAULT_NATIVE));
+                        .newNameResolverGroup(loops, LoopResources.DEFAULT_NATIVE),
+                SearchList::skippedByNetty);
     }
 
     static HostResolver with(HostsFile hosts, AddressResolverGroup<InetSocketAddress> dns) {
-        return new HostResolver(hosts, dns);
+        return new HostResolver(hosts, dns, List::of);
     }
 
     /**
@@ -80,13 +86,38 @@ public final class HostResolver implements AutoCloseable {
         }
         return Mono.fromCallable(() -> hosts.addressesOf(name))
                 .subscribeOn(Schedulers.boundedElastic())
-                .flatMap(known -> known.isEmpty() ? queryDns(host, loop) : Mono.just(withPort(known, host.getPort())))
+                .flatMap(known -> known.isEmpty() ? searchDns(host, loop) : Mono.just(withPort(known, host.getPort())))
                 .map(HostResolver::interleaveFamilies);
     }
 
     /** Whether the host is an IP address, which needs no lookup. */
     public static boolean isLiteral(String host) {
         return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+    }
+
+    /** Resolves the name as it is, or else in the first search domain that has it. */
+    private Mono<List<InetSocketAddress>> searchDns(InetSocketAddress host, EventLoop loop) {
+        String name = host.getHostString();
+        return queryDns(host, loop)
+                .onErrorResume(
+                        failure -> isDenial(failure) && !name.endsWith("."),
+                        denial -> Mono.fromCallable(searchList)
+                                .subscribeOn(Schedulers.boundedElastic())
+                                .flatMapIterable(domains -> domains)
+                                .concatMap(
+                                        domain -> queryDns(
+                                                        InetSocketAddress.createUnresolved(
+                                                                name + "." + domain, host.getPort()),
+                                                        loop)
+                                                .onErrorComplete(HostResolver::isDenial),
+                                        0)
+                                .next()
+                                .switchIfEmpty(Mono.error(denial)));
+    }
+
+    /** Whether a name server has answered. After a timeout, a later domain could yield another host of that name. */
+    private static boolean isDenial(Throwable failure) {
+        return !DnsNameResolver.isTransportOrTimeoutError(failure.getCause());
     }
 
     /**
