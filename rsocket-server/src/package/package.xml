@@ -59,6 +59,19 @@
       <source>../reactive-client/target/fluxkeeper-cli.jar</source>
       <outputDirectory>lib</outputDirectory>
     </file>
+    <file>
+      <sources>
+        <source>${project.build.directory}/licenses/THIRD-PARTY.txt</source>
+        <source>src/package/console-libraries.txt</source>
+      </sources>
+      <destName>THIRD-PARTY.txt</destName>
+      <outputDirectory>licenses/server</outputDirectory>
+      <filtered>true</filtered>
+    </file>
+    <file>
+      <source>../core/src/main/resources/META-INF/NOTICE</source>
+      <outputDirectory>licenses/projects/com.h2database</outputDirectory>
+    </file>
   </files>
   <fileSets>
     <fileSet>
@@ -96,8 +109,12 @@
       <includes>
         <include>**/*LICENSE*</include>
         <include>**/NOTICE*</include>
-        <include>THIRD-PARTY.txt</include>
       </includes>
+    </fileSet>
+    <!-- The texts that the libraries' jars lack. LicensesIT finds the missing ones. -->
+    <fileSet>
+      <directory>src/package/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
     </fileSet>
     <fileSet>
       <directory>../reactive-client/cli/target/licenses</directory>
