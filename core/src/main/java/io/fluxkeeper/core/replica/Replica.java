@@ -284,6 +284,11 @@ public final class Replica {
         return context.state.treeBytes();
     }
 
+    /** The size of all paths, data and ACLs, including the large values on disk. */
+    public long contentBytes() {
+        return context.state.tree().contentBytes();
+    }
+
     /** The number of live sessions in the ensemble. */
     public int sessions() {
         return context.state.sessionCount();

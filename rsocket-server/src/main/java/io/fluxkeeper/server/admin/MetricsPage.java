@@ -8,9 +8,9 @@ import reactor.core.publisher.Mono;
 record MetricsPage(PrometheusExporter metrics) implements AdminEndpoint {
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
-        PrometheusExporter.Text text = metrics.text(query.accept());
-        return Mono.just(new AdminResponse(
-                HttpResponseStatus.OK, text.contentType(), text.lines().getBytes(StandardCharsets.UTF_8)));
+        return metrics.text(query.accept())
+                .map(text -> new AdminResponse(
+                        HttpResponseStatus.OK, text.contentType(), text.lines().getBytes(StandardCharsets.UTF_8)));
     }
 
     @Override

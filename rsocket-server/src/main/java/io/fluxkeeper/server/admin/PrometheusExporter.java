@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.server.zookeeper.HttpCommands;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** Exports this process's metrics in the Prometheus text format. Thread-safe. */
 public final class PrometheusExporter implements AutoCloseable {
@@ -35,6 +37,9 @@ public final class PrometheusExporter implements AutoCloseable {
     private final PrometheusMeterRegistry prometheus;
     private final MeterRegistry all;
     private final JvmGcMetrics pauses = new JvmGcMetrics();
+
+    /** Null until {@link #addZooKeeperNames} is called. */
+    private volatile @Nullable ZooKeeperMetrics zooKeeper;
 
     /** A scrape result and its negotiated content type. */
     record Text(String contentType, String lines) {}
@@ -66,11 +71,23 @@ public final class PrometheusExporter implements AutoCloseable {
         return prometheus;
     }
 
-    Text text(@Nullable String accept) {
+    /**
+     * Also exports metrics under ZooKeeper's names from now on.
+     *
+     * @param commands null if the ZooKeeper port is disabled
+     */
+    public void addZooKeeperNames(AdminQuery adminQuery, @Nullable HttpCommands commands) {
+        zooKeeper = new ZooKeeperMetrics(prometheus, adminQuery, commands);
+    }
+
+    Mono<Text> text(@Nullable String accept) {
         String type = accept != null && accept.contains(OPEN_METRICS)
                 ? OPEN_METRICS + "; version=1.0.0; charset=utf-8"
                 : "text/plain; version=0.0.4; charset=utf-8";
-        return new Text(type, prometheus.scrape(type));
+        ZooKeeperMetrics more = zooKeeper;
+        // They come first, because OpenMetrics ends with a marker.
+        return (more == null ? Mono.just("") : more.text())
+                .map(first -> new Text(type, first + prometheus.scrape(type)));
     }
 
     @Override

@@ -99,6 +99,10 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
                     + String.join(", ", ConfigValues.WORDS),
             ConfigValues::words);
 
+    /** Whether {@code /metrics} also has the names of ZooKeeper's Prometheus provider. */
+    public static final ConfigKey<Boolean> ZOOKEEPER_METRICS =
+            key("zookeeper.metrics", "false", "true or false", ConfigValues::parseBoolean);
+
     public static final ConfigKey<Optional<HostPort>> ADMIN = key(
             "admin",
             "off",
@@ -255,8 +259,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("journal.idleAfter", "100ms", TIME, ConfigValues::duration);
     public static final ConfigKey<Duration> SPACE_CHECK_INTERVAL =
             key("journal.spaceCheckInterval", "1s", TIME, ConfigValues::duration);
-    public static final ConfigKey<Long> FREE_BYTES_MIN =
-            key("journal.freeBytesMin", "256MiB", SIZE, ByteSizes::parse);
+    public static final ConfigKey<Long> FREE_BYTES_MIN = key("journal.freeBytesMin", "256MiB", SIZE, ByteSizes::parse);
 
     public static final ConfigKey<Long> COMMIT_BYTES =
             key("store.commitBytes", "auto", SIZE_OR_AUTO, ConfigKey::commitBytes);
@@ -342,9 +345,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     }
 
     private static long valueCache(String text) {
-        return text.equalsIgnoreCase("auto")
-                ? ReplicaConfig.Bounds.DEFAULT.valueCacheBytes()
-                : ByteSizes.parse(text);
+        return text.equalsIgnoreCase("auto") ? ReplicaConfig.Bounds.DEFAULT.valueCacheBytes() : ByteSizes.parse(text);
     }
 
     private static long commitBytes(String text) {

@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param sasl SASL authentication for ZooKeeper clients; null if disabled
  * @param tls null if TLS is disabled
  * @param audit the audit log settings
+ * @param zooKeeperMetrics whether the admin port also serves metrics under ZooKeeper's names
  */
 public record ServerConfig(
         PeerId id,
@@ -86,7 +87,8 @@ public record ServerConfig(
         @Nullable HostPort admin,
         @Nullable SaslSettings sasl,
         @Nullable TlsSettings tls,
-        AuditSettings audit) {
+        AuditSettings audit,
+        boolean zooKeeperMetrics) {
     /** The client address of a peer that has no ensemble configured. */
     public static final HostPort DEFAULT_CLIENTS = new HostPort("127.0.0.1", 7400);
 
@@ -101,6 +103,76 @@ public record ServerConfig(
         }
         requireBootstrapQuorum(id, ensemble, found);
         requireDistinctAddresses(ensemble);
+    }
+
+    /** Creates a configuration without ZooKeeper's names for metrics. */
+    public ServerConfig(
+            PeerId id,
+            SortedMap<PeerId, PeerAddress> ensemble,
+            HostPort peers,
+            HostPort clients,
+            @Nullable HostPort webSocket,
+            @Nullable HostPort zooKeeper,
+            Advertised zooKeeperAdvertised,
+            int zooKeeperRequestBytesMax,
+            List<String> zooKeeperWords,
+            Path data,
+            @Nullable Path journalDirectory,
+            Algorithm consensus,
+            boolean acceptLoss,
+            SortedSet<PeerId> found,
+            Duration shutdownTimeout,
+            EnsembleTiming timing,
+            MailboxBounds mailbox,
+            ReplicaThreading replicaThread,
+            ReplicaConfig.Bounds replica,
+            int requestBytesMax,
+            int connectionsMax,
+            int connectionsPerAddressMax,
+            long watchBytesMax,
+            JournalThread.Settings journal,
+            StoreThread.Settings store,
+            int historyEntriesKept,
+            SortedSet<String> webSocketOrigins,
+            AccessSettings access,
+            @Nullable HostPort admin,
+            @Nullable SaslSettings sasl,
+            @Nullable TlsSettings tls,
+            AuditSettings audit) {
+        this(
+                id,
+                ensemble,
+                peers,
+                clients,
+                webSocket,
+                zooKeeper,
+                zooKeeperAdvertised,
+                zooKeeperRequestBytesMax,
+                zooKeeperWords,
+                data,
+                journalDirectory,
+                consensus,
+                acceptLoss,
+                found,
+                shutdownTimeout,
+                timing,
+                mailbox,
+                replicaThread,
+                replica,
+                requestBytesMax,
+                connectionsMax,
+                connectionsPerAddressMax,
+                watchBytesMax,
+                journal,
+                store,
+                historyEntriesKept,
+                webSocketOrigins,
+                access,
+                admin,
+                sasl,
+                tls,
+                audit,
+                false);
     }
 
     /** Creates a configuration without a ZooKeeper port and without allowed WebSocket origins. */
@@ -235,7 +307,8 @@ public record ServerConfig(
                 new AuditSettings(
                         text.get(ConfigKey.AUDIT).on(),
                         text.get(ConfigKey.LOG_FORMAT).equals("json"),
-                        text.get(ConfigKey.SLOW_AFTER)));
+                        text.get(ConfigKey.SLOW_AFTER)),
+                text.get(ConfigKey.ZOOKEEPER_METRICS));
     }
 
     private static int requestBytes(ConfigText text, ConfigKey<Integer> key) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateSize {
     private volatile long znodes;
     private volatile long treeBytes;
+    private volatile long contentBytes;
     private volatile int sessions;
     private volatile long sessionsExpired;
     private volatile int quotasExceeded;
@@ -20,6 +21,7 @@ public final class StateSize {
     void publish(Replica replica) {
         znodes = replica.znodes();
         treeBytes = replica.treeBytes();
+        contentBytes = replica.contentBytes();
         sessions = replica.sessions();
         sessionsExpired = replica.sessionsExpired();
         quotasExceeded = replica.quotasExceeded();
@@ -37,6 +39,11 @@ public final class StateSize {
     /** The estimated heap size of the tree. */
     public long treeBytes() {
         return treeBytes;
+    }
+
+    /** The size of all paths, data and ACLs. */
+    public long contentBytes() {
+        return contentBytes;
     }
 
     public int sessions() {

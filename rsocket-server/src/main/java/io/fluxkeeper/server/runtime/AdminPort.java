@@ -113,6 +113,9 @@ final class AdminPort {
                         "This machine's wall-clock time, as Unix time",
                         () -> System.currentTimeMillis() / 1_000.0);
         pages.put("/backup", new BackupPage(adminQuery(front), host.store(), host.ensembleId(), last::set));
+        if (config.zooKeeperMetrics()) {
+            metrics.addZooKeeperNames(adminQuery(front), commands);
+        }
         listener.open(front, pages);
     }
 

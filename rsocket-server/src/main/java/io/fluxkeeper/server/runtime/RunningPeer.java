@@ -108,6 +108,7 @@ public final class RunningPeer implements ReplicaListener {
     /** Counts the synchronisations with a leader, by mode. Incremented by the replica thread, read by any thread. */
     private final Map<Effect.SyncMode, LongAdder> synchronisations = new EnumMap<>(Effect.SyncMode.class);
 
+    private final ElectionTimer elections;
     private final LongAdder differences = new LongAdder();
     private final LongAdder accessRefusals = new LongAdder();
 
@@ -131,6 +132,8 @@ public final class RunningPeer implements ReplicaListener {
         this.meters = new PeerMeters(
                 metrics != null ? metrics.registry() : registry != null ? registry : new SimpleMeterRegistry(),
                 config.id().value());
+        this.elections = new ElectionTimer(
+                meters.timer("fluxkeeper.election", "Time from losing a leader to serving under one"));
         this.status = PeerStatus.initial(config.id(), Zxid.ZERO);
         for (Effect.SyncMode mode : Effect.SyncMode.values()) {
             synchronisations.put(mode, new LongAdder());
@@ -292,6 +295,7 @@ public final class RunningPeer implements ReplicaListener {
                 () -> status.applied().counter());
         meters.gauge("fluxkeeper.znodes", "Znodes in the tree", size::znodes);
         meters.gauge("fluxkeeper.tree.bytes", "Estimated heap used by the tree", size::treeBytes);
+        meters.gauge("fluxkeeper.tree.content.bytes", "Size of all paths, data and ACLs", size::contentBytes);
         meters.gauge(
                 "fluxkeeper.tree.bytes.max",
                 "Size limit above which writes that grow the tree are rejected; 0 for no limit",
@@ -467,9 +471,10 @@ public final class RunningPeer implements ReplicaListener {
 
     @Override
     public void statusChanged(Effect.Status changed) {
-        String noteBefore = status.note();
-        status = status.with(changed);
-        String description = status.describe(noteBefore);
+        PeerStatus before = status;
+        status = before.with(changed);
+        elections.changed(before, status);
+        String description = status.describe(before.note());
         healthState.changed(changed.serving(), status.describe(null));
         if (changed.stalled()) {
             healthState.stalled(status.describe(null));

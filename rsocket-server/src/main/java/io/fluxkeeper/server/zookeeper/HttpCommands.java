@@ -55,7 +55,7 @@ public final class HttpCommands {
     public Mono<Map<String, @Nullable Object>> answer(String command, ServerReply.Overview overview) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         switch (command) {
-            case "monitor" -> answer.putAll(ZooKeeperStats.of(overview, services));
+            case "monitor" -> answer.putAll(monitor(overview));
             case "server_stats" -> stats(answer, overview);
             case "stats" -> {
                 stats(answer, overview);
@@ -79,6 +79,11 @@ public final class HttpCommands {
             default -> {} // ruok has no fields: any response means success
         }
         return Mono.just(succeeded(command, answer));
+    }
+
+    /** Returns the figures of the {@code monitor} command. Each is a string or a number. */
+    public Map<String, Object> monitor(ServerReply.Overview overview) {
+        return ZooKeeperStats.of(overview, services);
     }
 
     private static Map<String, @Nullable Object> succeeded(String command, Map<String, @Nullable Object> answer) {

@@ -67,6 +67,16 @@ class ZooCfgTest {
     }
 
     @Test
+    void keepsTheNamesOfMetricsOnlyForPrometheusAndSaysIfItsPortCloses() throws IOException {
+        String provider = "metricsProvider.className=a.PrometheusMetricsProvider";
+
+        assertThat(standalone().zooKeeperMetrics()).isFalse();
+        assertThat(standalone(provider).zooKeeperMetrics()).isTrue();
+        assertThat(converted("clientPort=2181\nadmin.serverPort=8080\n" + provider))
+                .anyMatch(line -> line.contains("port 7000 stays closed"));
+    }
+
+    @Test
     void outputIsAValidConfiguration() throws IOException {
         List<String> lines = converted("""
                 tickTime=2000

@@ -118,10 +118,16 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
                 ServerLine.address(source.text("admin.serverAddress"), source.number("admin.serverPort", ADMIN_PORT));
         HostPort metrics = ServerLine.address(
                 source.text("metricsProvider.httpHost"), source.number("metricsProvider.httpPort", METRICS_PORT));
-        String provider = source.text("metricsProvider.className", "");
         HostPort address = mentioned && enabled ? unlessZero("admin.serverPort", admin) : null;
-        if (address == null && provider.endsWith(".PrometheusMetricsProvider")) {
-            address = unlessZero("metricsProvider.httpPort", metrics);
+        if (MetricsConversion.usesPrometheus(source)) {
+            if (address == null) {
+                address = unlessZero("metricsProvider.httpPort", metrics);
+            } else {
+                target.note(
+                        "metricsProvider.httpPort",
+                        "a peer has only one HTTP port, so port " + metrics.port()
+                                + " stays closed; let Prometheus scrape the admin port, or set admin to " + metrics);
+            }
         }
         boolean httpsOnly = source.flag("admin.forceHttps");
         List<String> certified = Stream.concat(

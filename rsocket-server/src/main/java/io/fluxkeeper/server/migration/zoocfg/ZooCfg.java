@@ -75,6 +75,7 @@ public final class ZooCfg {
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id);
         ensemble.convert();
         new PortConversion(source, target).convert(ensemble.clientAddress());
+        new MetricsConversion(source, target).convert();
 
         if (ensemble.hasPeerPort()) {
             tls.convertPeers();
