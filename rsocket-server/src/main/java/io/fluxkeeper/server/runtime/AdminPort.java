@@ -33,6 +33,7 @@ import io.fluxkeeper.server.admin.RecipesPage;
 import io.fluxkeeper.server.admin.RevertPage;
 import io.fluxkeeper.server.admin.SamplesPage;
 import io.fluxkeeper.server.admin.SettingsPage;
+import io.fluxkeeper.server.admin.ShedPage;
 import io.fluxkeeper.server.admin.StatusPage;
 import io.fluxkeeper.server.admin.UsersPage;
 import io.fluxkeeper.server.admin.ZnodePage;
@@ -147,6 +148,7 @@ final class AdminPort {
         pages.put("/holders", new HoldersPage(adminQuery));
         pages.put("/recipes", new RecipesPage(adminQuery, members));
         pages.put("/connections", new ConnectionsPage(adminQuery, front.port()));
+        pages.put("/connections/shed", new ShedPage(adminQuery, front.port()));
         pages.put("/connection", new ConnectionPage(adminQuery, front.port()));
         pages.put("/samples", SamplesPage.start(metrics, loops.onServer(true).next()));
         LocalAdminClient client = new LocalAdminClient(all, front.operators().token());
