@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.config;
 
+import io.fluxkeeper.core.ByteSizes;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.protocol.ApiCodec;
@@ -97,6 +98,10 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             "off to disable the four-letter commands, or a comma-separated list of: "
                     + String.join(", ", ConfigValues.WORDS),
             ConfigValues::words);
+
+    /** Whether {@code /metrics} also has the names of ZooKeeper's Prometheus provider. */
+    public static final ConfigKey<Boolean> ZOOKEEPER_METRICS =
+            key("zookeeper.metrics", "false", "true or false", ConfigValues::parseBoolean);
 
     public static final ConfigKey<Optional<HostPort>> ADMIN = key(
             "admin",
@@ -220,7 +225,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Duration> READ_WAIT = key("replica.readWait", "5s", TIME, ConfigValues::duration);
     public static final ConfigKey<Integer> SUBSCRIPTIONS_MAX = count("replica.subscriptionsMax", "250000");
     public static final ConfigKey<Long> CHANGE_LOG_MEMORY =
-            key("replica.changeLogMemory", "8MiB", SIZE, ConfigValues::bytes);
+            key("replica.changeLogMemory", "8MiB", SIZE, ByteSizes::parse);
     public static final ConfigKey<Long> VALUE_CACHE =
             key("replica.valueCache", "auto", SIZE_OR_AUTO, ConfigKey::valueCache);
     public static final ConfigKey<Integer> SLICE_MAX = count("replica.sliceMax", "1000");
@@ -254,8 +259,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("journal.idleAfter", "100ms", TIME, ConfigValues::duration);
     public static final ConfigKey<Duration> SPACE_CHECK_INTERVAL =
             key("journal.spaceCheckInterval", "1s", TIME, ConfigValues::duration);
-    public static final ConfigKey<Long> FREE_BYTES_MIN =
-            key("journal.freeBytesMin", "256MiB", SIZE, ConfigValues::bytes);
+    public static final ConfigKey<Long> FREE_BYTES_MIN = key("journal.freeBytesMin", "256MiB", SIZE, ByteSizes::parse);
 
     public static final ConfigKey<Long> COMMIT_BYTES =
             key("store.commitBytes", "auto", SIZE_OR_AUTO, ConfigKey::commitBytes);
@@ -337,21 +341,19 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     }
 
     private static long treeBytes(String text) {
-        return text.equalsIgnoreCase("auto") ? ReplicaConfig.Bounds.DEFAULT.treeBytesMax() : ConfigValues.bytes(text);
+        return text.equalsIgnoreCase("auto") ? ReplicaConfig.Bounds.DEFAULT.treeBytesMax() : ByteSizes.parse(text);
     }
 
     private static long valueCache(String text) {
-        return text.equalsIgnoreCase("auto")
-                ? ReplicaConfig.Bounds.DEFAULT.valueCacheBytes()
-                : ConfigValues.bytes(text);
+        return text.equalsIgnoreCase("auto") ? ReplicaConfig.Bounds.DEFAULT.valueCacheBytes() : ByteSizes.parse(text);
     }
 
     private static long commitBytes(String text) {
-        return text.equalsIgnoreCase("auto") ? StoreThread.Settings.DEFAULT.commitBytes() : ConfigValues.bytes(text);
+        return text.equalsIgnoreCase("auto") ? StoreThread.Settings.DEFAULT.commitBytes() : ByteSizes.parse(text);
     }
 
     private static long size(String text, long min, long max) {
-        long bytes = ConfigValues.bytes(text);
+        long bytes = ByteSizes.parse(text);
         if (bytes < min || bytes > max) {
             throw new IllegalArgumentException();
         }
