@@ -138,6 +138,9 @@ public final class SemanticsVersion {
     /** Each record of the undo log names the client that replaced or deleted its znode. */
     public static final int UNDO_AUTHORS = 9;
 
+    /** Adds the setting {@code zooKeeperExistsAcl}. */
+    public static final int ZOOKEEPER_EXISTS_ACL = 9;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.session;
 
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.znode.Users;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,6 +106,11 @@ public record EnsembleSettings(
     /** Whether ACLs are enforced. */
     public boolean enforcesAcls() {
         return added.getOrDefault(SettingDefinition.ENFORCE_ACLS, 0L) == 1;
+    }
+
+    /** Whether any ZooKeeper client may see that the znode exists or has changed, as before ZooKeeper 3.8.4 and 3.9.2. */
+    public boolean revealsExistenceOf(String path) {
+        return added.getOrDefault(SettingDefinition.ZOOKEEPER_EXISTS_ACL, 1L) == 0 && !Users.isWithin(path);
     }
 
     /** All settings by name. Each is one row in the store. */

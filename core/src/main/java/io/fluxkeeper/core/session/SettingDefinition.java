@@ -28,6 +28,9 @@ public record SettingDefinition(String name, int since, long initial, long min, 
     /** Whether ACLs are enforced: 1 for yes, 0 for no. */
     public static final String ENFORCE_ACLS = "enforceAcls";
 
+    /** Whether a ZooKeeper client needs READ for {@code exists} and for watch events: 1 for yes, 0 for no. */
+    public static final String ZOOKEEPER_EXISTS_ACL = "zooKeeperExistsAcl";
+
     /** How long the undo log keeps a replaced znode; 0 switches it off. */
     public static final String UNDO_MILLIS = "undoMillis";
 
@@ -58,6 +61,7 @@ public record SettingDefinition(String name, int since, long initial, long min, 
             new SettingDefinition(CONTAINER_CHECK_MILLIS, SemanticsVersion.CONTAINERS, 60_000, 100, 24 * HOUR_MILLIS),
             new SettingDefinition("ephemeralsMax", FIRST, 10_000, 0, 100_000),
             new SettingDefinition(ENFORCE_ACLS, SemanticsVersion.ACCESS_CONTROL, 0, 0, 1),
+            new SettingDefinition(ZOOKEEPER_EXISTS_ACL, SemanticsVersion.ZOOKEEPER_EXISTS_ACL, 1, 0, 1),
             fixed("endedSessionsMax", FIRST, 64),
             new SettingDefinition(REPLY_BYTES_TOTAL_MAX, SemanticsVersion.REPLY_EVICTION, 8 << 20, 1 << 20, 1 << 30),
             new SettingDefinition(UNDO_MILLIS, SemanticsVersion.UNDO, 7 * 24 * HOUR_MILLIS, 0, 366 * 24 * HOUR_MILLIS),

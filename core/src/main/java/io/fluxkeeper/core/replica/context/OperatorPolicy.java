@@ -42,6 +42,7 @@ public final class OperatorPolicy {
     public enum Action {
         ACCESS_USERS("read or change /zookeeper/users", Reserved.ALWAYS),
         CHANGE_ACL_ENFORCEMENT("change enforceAcls", Reserved.ALWAYS),
+        CHANGE_EXISTS_ACL("change zooKeeperExistsAcl", Reserved.ALWAYS),
         WRITE_CONFIG("write /zookeeper/config", Reserved.ALWAYS),
         /**
          * Changing the members requires an operator as soon as any access control is in use. A new member receives
@@ -109,6 +110,9 @@ public final class OperatorPolicy {
     public Action actionOf(Map<String, Long> changes) {
         if (changes.containsKey(SettingDefinition.ENFORCE_ACLS)) {
             return Action.CHANGE_ACL_ENFORCEMENT;
+        }
+        if (changes.containsKey(SettingDefinition.ZOOKEEPER_EXISTS_ACL)) {
+            return Action.CHANGE_EXISTS_ACL;
         }
         StateMachine current = state.get();
         long keptMillis = changes.getOrDefault(

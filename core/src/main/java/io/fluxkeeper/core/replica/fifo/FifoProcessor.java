@@ -109,7 +109,8 @@ public final class FifoProcessor
         @Override
         public boolean mayRead(long connection, String path, List<Acl> acl) {
             List<Identity> identities = identitiesOf(connection);
-            if (AccessRules.allow(acl, Acl.READ, identities)) {
+            if (AccessRules.allow(acl, Acl.READ, identities)
+                    || context.state.settings().revealsExistenceOf(path)) {
                 return true;
             }
             boolean allowedByDryRun = AccessRules.allow(acl, Acl.READ, identities, enforcesAcls());

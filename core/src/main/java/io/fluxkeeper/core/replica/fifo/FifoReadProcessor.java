@@ -163,7 +163,11 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     private final class ZooKeeperSource implements ReadSource<FifoQueue> {
         @Override
         public ServerReply current(FifoQueue queue, ClientRequest.ReadRequest request) {
-            return context.state.read(request, FifoRequest.BYTES_MAX, queue.identities);
+            boolean open = request instanceof ClientRequest.Exists exists
+                    && context.state.settings().revealsExistenceOf(exists.path().value());
+            return open
+                    ? context.state.read(request)
+                    : context.state.read(request, FifoRequest.BYTES_MAX, queue.identities);
         }
 
         @Override
