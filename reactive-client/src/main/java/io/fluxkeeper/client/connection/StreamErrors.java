@@ -24,6 +24,9 @@ public final class StreamErrors {
     /** Matches the error that a client gets if it connects to the peer-to-peer port instead of the client port. */
     private static final Pattern PEERS_PORT = Pattern.compile("wanted \\d+ bytes, \\d+ are left.*");
 
+    /** Starts the answer of a peer that waits to take over from ZooKeeper. That answer is a status, not an error. */
+    public static final String STANDBY = "on standby: ";
+
     private StreamErrors() {}
 
     /** Decodes the peer's error response; null if the error is not an API error. */
@@ -49,7 +52,9 @@ public final class StreamErrors {
                 && PEERS_PORT.matcher(String.valueOf(message)).matches()) {
             return "this is the peer port; connect to the client port instead";
         } else if (error instanceof SetupException) {
-            return "the peer rejected the connection: " + message;
+            return message != null && message.startsWith(STANDBY)
+                    ? message
+                    : "the peer rejected the connection: " + message;
         } else if (error instanceof NotSslRecordException || error.getCause() instanceof NotSslRecordException) {
             return "the peer does not use TLS on this port";
         } else if (error.getCause() instanceof SSLException refused) {

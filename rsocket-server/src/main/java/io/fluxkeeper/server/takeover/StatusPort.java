@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.takeover;
 
+import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.link.FrameSplitter;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.runtime.TlsPorts;
@@ -51,7 +52,8 @@ final class StatusPort implements AutoCloseable {
         }
         boolean local = channel.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();
-        return admitsAnyone || local ? note : "this peer waits to take over from ZooKeeper; see its log";
+        return StreamErrors.STANDBY
+                + (admitsAnyone || local ? note : "this peer waits to take over from ZooKeeper; see its log");
     }
 
     @Override
