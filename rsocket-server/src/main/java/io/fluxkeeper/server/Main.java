@@ -189,6 +189,9 @@ public final class Main {
             if (overridden != null) {
                 DataOverride.check(config, overridden);
             }
+            if (takeOverFlags.isDryRun()) {
+                return takeOverFlags.dryRun(config, out) ? OK : CANNOT_START;
+            }
             String offline = process.awaitNetwork(config);
             if (offline != null && SystemdNotifier.isExpected()) {
                 return printError(offline, TRY_AGAIN);

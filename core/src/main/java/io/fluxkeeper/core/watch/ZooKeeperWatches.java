@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.tree.Change;
@@ -121,6 +122,11 @@ public final class ZooKeeperWatches {
         this.output = output;
         this.readers = readers;
         this.budget = budget;
+    }
+
+    /** How many one-time watches, each on another path of this length, one client can have in a budget of this size. */
+    public static long watchesIn(long budgetBytes, int pathLength) {
+        return FairShare.unreserved(budgetBytes) / new Key(WatchKind.DATA, "/".repeat(pathLength)).heapBytes();
     }
 
     public int size() {

@@ -179,7 +179,12 @@ public record ClientLimits(
      * them.
      */
     public long connectionBytesMax() {
-        long share = MemoryBudgets.ofThisJvm().connections();
+        return connectionBytesMax(MemoryBudgets.ofThisJvm());
+    }
+
+    /** Like {@link #connectionBytesMax()}, for another heap. */
+    public long connectionBytesMax(MemoryBudgets budgets) {
+        long share = budgets.connections();
         return connectionsMax == DEFAULT.connectionsMax
                 ? share
                 : Math.max(share, 2L * connectionsMax * Admission.RSOCKET_CONNECTION_BYTES);

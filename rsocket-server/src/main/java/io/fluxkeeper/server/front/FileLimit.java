@@ -32,7 +32,7 @@ public record FileLimit(long max, long open) {
     }
 
     /** The number of sockets that clients may hold, including those whose handshake is not complete. */
-    int socketsMax() {
+    public int socketsMax() {
         long free = max - open;
         return (int) Math.min(Integer.MAX_VALUE, Math.max(free - RESERVED, free / CLIENT_SHARE_MIN));
     }

@@ -93,7 +93,7 @@ public final class ImportZooKeeperCommand extends Tool {
                 + ZxidFormat.bothNotations(conversion.last()));
         console.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
         printSizing(conversion, console);
-        printFirst("warning: ", conversion.pathWarnings.lines(), console);
+        printFirst("warning: ", conversion.pathWarnings(), console);
         printFirst("cannot import: ", conversion.problems, console);
         if (!conversion.rejected.isEmpty()) {
             String summary = "including descendants, " + conversion.rejected.size() + " znodes cannot be imported"
@@ -128,14 +128,15 @@ public final class ImportZooKeeperCommand extends Tool {
 
     private static void printSizing(ZooKeeperConversion conversion, TerminalOutput console) {
         long tree = conversion.heapBytes();
-        long request = Math.min(conversion.largest.bytes(), FifoRequest.BYTES_MAX);
+        LargestWrite largest = conversion.largestWrite();
+        long request = Math.min(largest.bytes(), FifoRequest.BYTES_MAX);
         // Add 1 to the factor, because the usable heap can be a little smaller than -Xmx.
         long heap = Math.max(ReplicaConfig.Bounds.heapFor(tree), request * (MemoryBudgets.HEAP_PER_REQUEST_BYTE + 1));
         console.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx" + mebibytes(heap)
                 + "m, plus room for the tree to grow");
-        if (conversion.largest.exceedsDefault()) {
+        if (largest.exceedsDefault()) {
             console.println("set zookeeper.requestBytesMax to at least " + request + ", so that clients can rewrite "
-                    + conversion.largest.path());
+                    + largest.path());
         }
     }
 

@@ -18,7 +18,7 @@ final class PathWarnings {
 
     /** Checks a path. Its parent must have been checked before. */
     void check(String path, boolean ephemeral) {
-        if (covered.contains(ZooKeeperTree.parentOf(path))) {
+        if (!covered.isEmpty() && covered.contains(ZooKeeperTree.parentOf(path))) {
             covered.add(path);
             return;
         }

@@ -29,12 +29,12 @@ import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,63 +57,87 @@ final class ZooKeeperConversion {
     /** All paths in the subtrees that cannot be imported. */
     final Set<String> rejected = new HashSet<>();
 
-    final PathWarnings pathWarnings = new PathWarnings();
-
     /** The number of ephemeral znodes skipped. */
     int ephemerals;
 
-    final LargestWrite largest = new LargestWrite();
+    private static final class Entry {
+        final String path;
+        final String key;
+        final ZooKeeperZnode znode;
+        int children;
 
-    /** The imported znodes by path, in the order of their storage keys. */
-    private final Map<String, ZooKeeperZnode> kept = new LinkedHashMap<>();
+        /** Null unless the peers will keep the value on disk. */
+        @Nullable BlobRef blob;
+
+        Entry(String path, ZooKeeperZnode znode) {
+            this.path = path;
+            this.key = StateTable.ZNODES.storedKey(path);
+            this.znode = znode;
+        }
+
+        boolean isParentOf(String child) {
+            int slash = child.lastIndexOf('/');
+            return slash == 0 ? path.length() == 1 : slash == path.length() && child.startsWith(path);
+        }
+    }
+
+    /** All znodes, in the order of their storage keys. */
+    private final List<Entry> all;
+
+    /** The imported znodes, in the order of their storage keys. */
+    private final List<Entry> kept = new ArrayList<>();
+
+    /** The last imported znode and its ancestors. Subtrees are contiguous, so the next znode's parent is among them. */
+    private final Deque<Entry> ancestors = new ArrayDeque<>();
 
     private final Map<Long, Integer> sessions;
-    private final Map<String, Long> changedSettings;
 
-    private final Map<String, Integer> children = new HashMap<>();
-
-    /** The blob reference of each value that peers will keep on disk, by znode path. */
-    private final Map<String, BlobRef> blobRefs = new HashMap<>();
+    /** All of ZooKeeper's sessions, whether or not they are kept. */
+    private final Set<Long> liveSessions;
 
     private final TreeMap<BlobRef, byte[]> blobs = new TreeMap<>();
     private final long last;
     private long bytes;
+    private long pathChars;
     private long newest;
 
     /** Leaves out the sessions and their ephemeral znodes. */
     ZooKeeperConversion(ZooKeeperTree tree) {
-        this(tree, Map.of(), Map.of());
+        this(tree, Map.of());
     }
 
     /** @param sessions the timeouts of the sessions to keep, by ZooKeeper's id */
-    ZooKeeperConversion(ZooKeeperTree tree, Map<Long, Integer> sessions, Map<String, Long> changedSettings) {
+    ZooKeeperConversion(ZooKeeperTree tree, Map<Long, Integer> sessions) {
         this.last = tree.last;
         this.sessions = sessions;
-        this.changedSettings = changedSettings;
-        tree.znodes.entrySet().stream()
-                .map(each -> Map.entry(StateTable.ZNODES.storedKey(each.getKey()), each))
-                .sorted(Map.Entry.comparingByKey()) // puts each parent before its children
-                .map(Map.Entry::getValue)
-                .forEachOrdered(each -> convert(each.getKey(), each.getValue()));
+        this.liveSessions = tree.sessions.keySet();
+        this.all = tree.znodes.entrySet().stream()
+                .map(each -> new Entry(each.getKey(), each.getValue()))
+                .sorted(Comparator.comparing(entry -> entry.key)) // puts each parent before its children
+                .toList();
+        all.forEach(this::convert);
         sessions.keySet().stream()
                 .filter(id -> !ZooKeeperSessions.canKeep(id))
                 .forEach(id -> problems.add("session " + ZxidFormat.hex(id)
                         + ": its id cannot be kept; reboot the server that issued it, and restart its client"));
     }
 
-    private void convert(String path, ZooKeeperZnode znode) {
-        pathWarnings.check(path, znode.isEphemeral());
-        if (znode.isEphemeral() && !sessions.containsKey(znode.owner)) {
+    private void convert(Entry entry) {
+        String path = entry.path;
+        ZooKeeperZnode znode = entry.znode;
+        if (znode.isEphemeral(liveSessions) && !sessions.containsKey(znode.owner)) {
             ephemerals++;
             return;
         }
-        if (rejected.contains(ZooKeeperTree.parentOf(path))) {
+        Entry parent = importedParentOf(path);
+        if (parent == null && rejected.contains(ZooKeeperTree.parentOf(path))) {
             rejected.add(path);
             return;
         }
-        String why = importProblem(path, znode);
+        String why =
+                parent == null && !path.equals("/") ? "the parent znode is not imported" : importProblem(path, znode);
         if (why == null) {
-            keep(path, znode);
+            keep(entry, parent);
         } else if (ZnodeTree.BUILT_IN.contains(path)) {
             throw new IllegalArgumentException(path + " cannot be imported or skipped: " + why);
         } else {
@@ -122,18 +146,32 @@ final class ZooKeeperConversion {
         }
     }
 
-    private void keep(String path, ZooKeeperZnode znode) {
-        kept.put(path, znode);
-        String parent = ZooKeeperTree.parentOf(path);
-        if (parent != null) {
-            children.merge(parent, 1, Integer::sum);
+    private @Nullable Entry importedParentOf(String path) {
+        for (Entry ancestor : ancestors) {
+            if (ancestor.isParentOf(path)) {
+                return ancestor;
+            }
         }
+        return null;
+    }
+
+    private void keep(Entry entry, @Nullable Entry parent) {
+        String path = entry.path;
+        ZooKeeperZnode znode = entry.znode;
+        if (parent != null) {
+            parent.children++;
+            while (!parent.equals(ancestors.peek())) {
+                ancestors.pop();
+            }
+        }
+        ancestors.push(entry);
+        kept.add(entry);
         byte[] data = Objects.requireNonNullElse(znode.data, new byte[0]);
         bytes += path.length() + data.length;
-        largest.add(path, data.length);
+        pathChars += path.length();
         newest = Math.max(newest, Math.max(znode.ctime, znode.mtime));
         if (EntryBlobs.isBlob(path, data)) {
-            blobRefs.put(path, addBlob(znode.mzxid, data));
+            entry.blob = addBlob(znode.mzxid, data);
         }
     }
 
@@ -150,11 +188,7 @@ final class ZooKeeperConversion {
     }
 
     /** Returns the reason why the znode cannot be imported, or null if it can. */
-    private @Nullable String importProblem(String path, ZooKeeperZnode znode) {
-        String parent = ZooKeeperTree.parentOf(path);
-        if (parent != null && !kept.containsKey(parent)) {
-            return "the parent znode is not imported";
-        }
+    private static @Nullable String importProblem(String path, ZooKeeperZnode znode) {
         if (path.equals(MemberList.PATH) || Users.isWithin(path)) {
             return "the path is reserved in Fluxkeeper";
         }
@@ -172,8 +206,24 @@ final class ZooKeeperConversion {
         return znode.acl.isEmpty() ? "its ACL is missing from the snapshot" : Acls.validate(znode.acl, List.of());
     }
 
+    List<String> pathWarnings() {
+        PathWarnings warnings = new PathWarnings();
+        all.forEach(entry -> warnings.check(entry.path, entry.znode.isEphemeral(liveSessions)));
+        return warnings.lines();
+    }
+
+    LargestWrite largestWrite() {
+        LargestWrite largest = new LargestWrite();
+        kept.forEach(entry -> largest.add(entry.path, entry.znode.data == null ? 0 : entry.znode.data.length));
+        return largest;
+    }
+
     int znodes() {
         return kept.size();
+    }
+
+    int meanPathLength() {
+        return (int) ((pathChars + znodes() - 1) / znodes());
     }
 
     /** Returns the total size of the imported paths and values. */
@@ -183,12 +233,9 @@ final class ZooKeeperConversion {
 
     /** Estimates the tree's heap use, as counted against {@code replica.treeBytesMax}. */
     long heapBytes() {
-        long sum = 0;
-        for (Map.Entry<String, ZooKeeperZnode> each : kept.entrySet()) {
-            String path = each.getKey();
-            sum += ZnodeTree.heapBytesOf(path, znode(path, each.getValue()));
-        }
-        return sum;
+        return kept.stream()
+                .mapToLong(entry -> ZnodeTree.heapBytesOf(entry.path, znode(entry)))
+                .sum();
     }
 
     /** Returns the total size of the values that peers keep only on disk. */
@@ -208,15 +255,15 @@ final class ZooKeeperConversion {
     void writeTo(OutputStream out) throws IOException {
         BackupWriter backup = new BackupWriter();
         out.write(backup.header(NO_ENSEMBLE));
-        out.write(backup.end(read(chunk -> out.write(backup.chunk(chunk)))));
+        out.write(backup.end(read(chunk -> out.write(backup.chunk(chunk)), settings(Map.of()))));
     }
 
-    StateMeta read(BackupReader.ChunkConsumer consumer) throws IOException {
+    StateMeta read(BackupReader.ChunkConsumer consumer, EnsembleSettings settings) throws IOException {
         Rows rows = new Rows(consumer);
-        for (Map.Entry<String, ZooKeeperZnode> each : kept.entrySet()) {
+        for (Entry entry : kept) {
             BinaryWriter row = new BinaryWriter();
-            znode(each.getKey(), each.getValue()).writeTo(row);
-            rows.add(StateTable.ZNODES, StateTable.ZNODES.storedKey(each.getKey()), row.toByteArray());
+            znode(entry).writeTo(row);
+            rows.add(StateTable.ZNODES, entry.key, row.toByteArray());
         }
         List<Session> sorted = sessions.entrySet().stream()
                 .map(each -> ZooKeeperSessions.takenOver(each.getKey(), each.getValue()))
@@ -228,7 +275,9 @@ final class ZooKeeperConversion {
             rows.add(
                     StateTable.SESSIONS, HexFormat.of().toHexDigits(session.id().value()), row.toByteArray());
         }
-        for (Map.Entry<String, Long> each : settings().entrySet()) {
+        TreeMap<String, Long> settingRows = new TreeMap<>(settings.byName());
+        settingRows.put(StateMachine.TIME_SETTING, newest);
+        for (Map.Entry<String, Long> each : settingRows.entrySet()) {
             rows.add(
                     StateTable.SETTINGS,
                     each.getKey(),
@@ -240,8 +289,9 @@ final class ZooKeeperConversion {
         return rows.finish(last());
     }
 
-    private Znode znode(String path, ZooKeeperZnode old) {
-        int count = children.getOrDefault(path, 0);
+    private Znode znode(Entry entry) {
+        String path = entry.path;
+        ZooKeeperZnode old = entry.znode;
         // Peers regenerate the member list and the quota usage, so the old data is dropped.
         boolean regenerated = path.equals(CONFIG) || QuotaPaths.usedIn(path) != null;
         byte @Nullable [] data = regenerated ? new byte[0] : old.data;
@@ -253,24 +303,21 @@ final class ZooKeeperConversion {
                 old.version,
                 0,
                 old.aversion,
-                old.isEphemeral() ? ZooKeeperSessions.fromWire(old.owner) : SessionId.NONE,
+                old.isEphemeral(liveSessions) ? ZooKeeperSessions.fromWire(old.owner) : SessionId.NONE,
                 data == null ? 0 : data.length,
-                count,
+                entry.children,
                 new Zxid(old.pzxid));
-        Znode znode = Znode.imported(data, old.acl, stat, old.creates, old.isContainer(), old.ttl());
-        BlobRef ref = blobRefs.get(path);
+        Znode znode = Znode.imported(data, old.acl, stat, old.creates, old.isContainer(), old.ttl(liveSessions));
+        BlobRef ref = entry.blob;
         return ref == null ? znode : znode.withBlobRef(ref);
     }
 
-    private TreeMap<String, Long> settings() {
+    static EnsembleSettings settings(Map<String, Long> changedSettings) {
         TreeMap<String, Long> changes =
                 new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()));
         changes.put(SettingDefinition.ENFORCE_ACLS, 1L);
         changes.putAll(changedSettings);
-        TreeMap<String, Long> all =
-                new TreeMap<>(EnsembleSettings.DEFAULT.with(changes).byName());
-        all.put(StateMachine.TIME_SETTING, newest);
-        return all;
+        return EnsembleSettings.DEFAULT.with(changes);
     }
 
     /** Groups rows into chunks of one table each. */

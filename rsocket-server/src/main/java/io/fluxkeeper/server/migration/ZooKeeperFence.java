@@ -27,6 +27,8 @@ public record ZooKeeperFence(Path logDir) {
 
     private static final Pattern NEWEST_LOG = Pattern.compile("(?m)^newest log: ([0-7]\\p{XDigit}{15})$");
 
+    private static final Pattern LAST_QUORUM = Pattern.compile("(?m)^last quorum: (\\S+)$");
+
     /** How far the take-over has come on this machine. It is the file's last line. */
     public enum Stage {
         FENCED,
@@ -50,7 +52,8 @@ public record ZooKeeperFence(Path logDir) {
 
     /** Whether the directory has transaction logs, from which ZooKeeper could start without the fence. */
     public boolean hasLogs() throws IOException {
-        return !ZooKeeperData.files(directory(), ZooKeeperData.LOG).isEmpty();
+        return !Files.notExists(directory())
+                && !ZooKeeperData.files(directory(), ZooKeeperData.LOG).isEmpty();
     }
 
     /** Returns null if there is no fence. */
@@ -96,10 +99,26 @@ public record ZooKeeperFence(Path logDir) {
                 : "";
     }
 
+    /** Returns the word that was passed to {@link #create}; empty if there was none. */
+    public String lastQuorum() throws IOException {
+        Matcher line = LAST_QUORUM.matcher(Files.readString(file(), StandardCharsets.ISO_8859_1));
+        return line.find() ? line.group(1) : "";
+    }
+
+    /** @param lastQuorum a word that names the servers that served last, which a restarted peer could not find out */
+    public void create(String lastQuorum) throws IOException {
+        write(Stage.FENCED, lastQuorum);
+    }
+
     /** Creates or replaces the file, atomically and durably. */
     public void write(Stage stage) throws IOException {
+        write(stage, Files.exists(file()) ? lastQuorum() : "");
+    }
+
+    private void write(Stage stage, String lastQuorum) throws IOException {
         long newest = Files.exists(file()) ? newestLogWhenFenced() : newestLog();
-        String text = TEXT + "newest log: " + HexFormat.of().toHexDigits(newest) + "\n" + stage + "\n";
+        String text = TEXT + "newest log: " + HexFormat.of().toHexDigits(newest) + "\nlast quorum: " + lastQuorum + "\n"
+                + stage + "\n";
         Path unfinished = directory().resolve("fluxkeeper.unfinished");
         Files.deleteIfExists(unfinished);
         Files.writeString(unfinished, text, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);

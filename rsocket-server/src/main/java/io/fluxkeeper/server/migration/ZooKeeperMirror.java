@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,12 @@ public final class ZooKeeperMirror {
 
     /** The name and size of the newest snapshot at the last load. An incomplete one is tried again when it grows. */
     private String triedSnapshot = "";
+
+    /** Null if the tree has changed since it was last converted. */
+    private @Nullable MirroredState converted;
+
+    /** Whether the tree has been verified since it last changed. */
+    private boolean verified;
 
     public ZooKeeperMirror(Path dataDir, Path logDir) {
         this.dataDir = dataDir.resolve(ZooKeeperData.INNER);
@@ -85,6 +92,7 @@ public final class ZooKeeperMirror {
     }
 
     private void load(boolean stopped) throws IOException {
+        onChange();
         tree.znodes.clear(); // makes room for the new tree
         log = null;
         ZooKeeperTree loaded = new ZooKeeperData(dataDir, logDir, false, incomplete -> {}).readNewestSnapshot();
@@ -109,29 +117,99 @@ public final class ZooKeeperMirror {
             if (!next.equals(log)) {
                 into.begin(ZooKeeperData.zxidOf(next, ZooKeeperData.LOG));
                 log = next;
+                onChange(); // the log's name can reveal a gap
             }
-            try (InputStream in = Files.newInputStream(next)) {
-                in.skipNBytes(into.offset());
-                into.resume(new BufferedInputStream(in, BUFFER_BYTES), stopped || i < logs.size() - 1);
+            try {
+                resume(into, next, stopped || i < logs.size() - 1);
             } catch (DamagedFileException damaged) {
-                throw new IOException(next + " is damaged (" + damaged.getMessage() + ")", damaged);
+                throw describe(next, damaged);
             }
         }
     }
 
+    private void resume(LogReplay into, Path file, boolean closed) throws IOException {
+        long before = into.offset();
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(before);
+            into.resume(new BufferedInputStream(in, BUFFER_BYTES), closed);
+        } finally {
+            if (into.offset() != before) {
+                onChange();
+            }
+        }
+    }
+
+    private void onChange() {
+        converted = null;
+        verified = false;
+    }
+
+    private static IOException describe(Path file, DamagedFileException damaged) {
+        return new IOException(
+                file + " is damaged (" + damaged.getMessage()
+                        + "); if the other servers have a quorum, stop this one, move its version-2 directories away, and start it again",
+                damaged);
+    }
+
     /**
-     * Verifies and converts the state. The result is valid until the next {@link #catchUp}.
+     * Fails if the log continues after an unreadable transaction. This holds for a running server too: it writes in
+     * order, so a transaction that was only unfinished is readable once later bytes have been seen.
+     */
+    public void requireIntactEnd() throws IOException {
+        LogReplay current = Objects.requireNonNull(replay, "catchUp must succeed first");
+        Path file = log;
+        if (file == null) {
+            return;
+        }
+        replay = null; // a failure may leave a transaction half applied
+        try {
+            resume(current, file, true);
+        } catch (DamagedFileException suspected) {
+            long unreadable = current.offset();
+            resume(current, file, false);
+            if (current.offset() == unreadable) {
+                throw describe(file, suspected);
+            }
+        }
+        replay = current;
+    }
+
+    /**
+     * Verifies and converts the state. The result is valid until the next {@link #catchUp}, and is reused while the tree is unchanged.
      *
      * @param settings the ensemble settings that differ from the defaults
      * @throws IOException if transactions are missing, or ZooKeeper's digest does not match
      */
     public MirroredState convert(Map<String, Long> settings) throws IOException {
-        String problem =
-                Objects.requireNonNull(replay, "catchUp must succeed first").verify();
+        if (converted == null || replay == null) {
+            converted = verifyAndConvert(tree);
+            tree.trackChanges();
+        }
+        try {
+            return converted.with(settings);
+        } catch (IllegalArgumentException refused) {
+            throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    /**
+     * Verifies the whole state, but converts only the sessions, and the znodes that have changed since the last
+     * {@link #convert}, with their ancestors. Returns null if the tree has been loaded again since.
+     */
+    public @Nullable MirroredState convertChanges() throws IOException {
+        ZooKeeperTree changes = tree.changes();
+        return changes == null ? null : verifyAndConvert(changes);
+    }
+
+    private MirroredState verifyAndConvert(ZooKeeperTree part) throws IOException {
+        long start = System.nanoTime();
+        LogReplay current = Objects.requireNonNull(replay, "catchUp must succeed first");
+        String problem = verified ? null : current.verify();
         if (problem != null) {
             replay = null;
             throw new IOException(problem);
         }
+        verified = true;
         // Each server updates this znode on its own, which would make equal states differ.
         ZooKeeperZnode config = tree.znodes.get(WriteAuthorizer.CONFIG);
         if (config != null) {
@@ -140,7 +218,12 @@ public final class ZooKeeperMirror {
             config.version = 0;
         }
         try {
-            return new MirroredState(tree, new ZooKeeperConversion(tree, tree.sessions, settings));
+            ZooKeeperConversion conversion = new ZooKeeperConversion(part, part.sessions);
+            return new MirroredState(
+                    part,
+                    conversion,
+                    Duration.ofNanos(System.nanoTime() - start),
+                    ZooKeeperConversion.settings(Map.of()));
         } catch (IllegalArgumentException refused) {
             throw new IOException(refused.getMessage(), refused);
         }

@@ -38,8 +38,11 @@ final class ZooKeeperTree {
     /** The timeout of each session, in milliseconds. */
     final Map<Long, Integer> sessions = new HashMap<>();
 
-    /** For each session, the paths of its ephemeral znodes. After a fuzzy snapshot, some may have another owner. */
+    /** The paths of the znodes by their owner field. After a fuzzy snapshot, some may have another owner. */
     private final Map<Long, Set<String>> owned = new HashMap<>();
+
+    /** The existing znodes that were created or written since {@link #trackChanges}; null before that call. */
+    private @Nullable Set<String> changed;
 
     /** The zxid of the last transaction applied. */
     long last;
@@ -54,14 +57,52 @@ final class ZooKeeperTree {
 
     void put(String path, ZooKeeperZnode znode) {
         znodes.put(path, znode);
-        if (znode.isEphemeral()) {
+        noteChange(path);
+        if (znode.hasOwner()) {
             owned.computeIfAbsent(znode.owner, session -> new HashSet<>()).add(path);
+        }
+    }
+
+    void trackChanges() {
+        changed = new HashSet<>();
+    }
+
+    /** Returns the znodes changed since {@link #trackChanges}, their ancestors and all sessions; null without that call. */
+    @Nullable ZooKeeperTree changes() {
+        if (changed == null) {
+            return null;
+        }
+        ZooKeeperTree part = new ZooKeeperTree();
+        part.sessions.putAll(sessions);
+        for (String leaf : changed) {
+            for (String path = leaf; path != null && znodes.containsKey(path); path = parentOf(path)) {
+                part.znodes.put(path, znodes.get(path));
+            }
+        }
+        return part;
+    }
+
+    /** Returns the znode that a transaction is about to change; null if it does not exist. */
+    private @Nullable ZooKeeperZnode toChange(String path) {
+        ZooKeeperZnode znode = znodes.get(path);
+        if (znode != null) {
+            noteChange(path);
+        }
+        return znode;
+    }
+
+    private void noteChange(String path) {
+        if (changed != null) {
+            changed.add(path);
         }
     }
 
     /** Returns the largest number of ephemeral znodes that one session owns. */
     int mostEphemerals() {
-        return owned.values().stream().mapToInt(Set::size).max().orElse(0);
+        return sessions.keySet().stream()
+                .mapToInt(id -> owned.getOrDefault(id, Set.of()).size())
+                .max()
+                .orElse(0);
     }
 
     /** Returns the highest zxid in any znode's stat. */
@@ -159,7 +200,7 @@ final class ZooKeeperTree {
             }
             case DELETE, DELETE_CONTAINER -> delete(record.readText(), zxid);
             case SET_DATA, RECONFIG -> {
-                ZooKeeperZnode znode = znodes.get(record.readText());
+                ZooKeeperZnode znode = toChange(record.readText());
                 byte[] data = record.readBytes();
                 int version = record.readInt();
                 if (znode != null) {
@@ -170,7 +211,7 @@ final class ZooKeeperTree {
                 }
             }
             case SET_ACL -> {
-                ZooKeeperZnode znode = znodes.get(record.readText());
+                ZooKeeperZnode znode = toChange(record.readText());
                 List<Acl> acl = record.readAcl();
                 int aversion = record.readInt();
                 if (znode != null) {
@@ -203,6 +244,9 @@ final class ZooKeeperTree {
      */
     private void delete(String path, long zxid) {
         ZooKeeperZnode deleted = znodes.remove(path);
+        if (changed != null) {
+            changed.remove(path);
+        }
         Set<String> ofOwner = deleted == null ? null : owned.get(deleted.owner);
         if (ofOwner != null) {
             ofOwner.remove(path);

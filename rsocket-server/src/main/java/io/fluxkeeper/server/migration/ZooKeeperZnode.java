@@ -4,6 +4,7 @@ import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A znode as ZooKeeper stores it. Mutable, for log replay. */
@@ -80,14 +81,20 @@ final class ZooKeeperZnode {
 
     /**
      * Returns the TTL in milliseconds, or null if this is not a TTL znode. ZooKeeper encodes a TTL in the owner field,
-     * with 0xff as the first byte. The session ids of server 255 start with the same byte, so this method also checks
-     * that the next two bytes are zero.
+     * after the bytes 0xff, 0 and 0. The session ids of server 255 can look the same, so only the sessions tell them apart.
      */
-    @Nullable Long ttl() {
-        return owner >>> TTL_BITS == ownerOfTtl(0) >>> TTL_BITS ? owner & (1L << TTL_BITS) - 1 : null;
+    @Nullable Long ttl(Set<Long> sessions) {
+        return owner >>> TTL_BITS == ownerOfTtl(0) >>> TTL_BITS && !sessions.contains(owner)
+                ? owner & (1L << TTL_BITS) - 1
+                : null;
     }
 
-    boolean isEphemeral() {
-        return owner != 0 && !isContainer() && ttl() == null;
+    /** Whether the owner field holds a session or a TTL. */
+    boolean hasOwner() {
+        return owner != 0 && !isContainer();
+    }
+
+    boolean isEphemeral(Set<Long> sessions) {
+        return hasOwner() && ttl(sessions) == null;
     }
 }

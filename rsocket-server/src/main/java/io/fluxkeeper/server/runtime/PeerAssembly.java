@@ -578,7 +578,7 @@ public final class PeerAssembly implements PeerComponents {
         return new ZooKeeperPort(listener, bound);
     }
 
-    private static ClientLimits clientLimits(ServerConfig config) {
+    public static ClientLimits clientLimits(ServerConfig config) {
         ClientLimits limits = ClientLimits.DEFAULT
                 .withRequestBytesMax(config.requestBytesMax())
                 .withConnectionsMax(config.connectionsMax(), config.connectionsPerAddressMax());

@@ -2,8 +2,8 @@ package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.takeover.Report.Phase;
-import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The rules by which the peers move from ZooKeeper to one new ensemble.
@@ -24,7 +24,7 @@ record Agreement(Report own, List<Report> all) {
 
     Step next() {
         if (own.phase() == Phase.STOPPED) {
-            return in(Phase.STOPPED).size() + in(Phase.FENCED).size() == all.size() && isArmed()
+            return in(Phase.STOPPED).size() + in(Phase.FENCED).size() == all.size() && isArmed() && !hasDryRun()
                     ? Step.FENCE
                     : Step.WAIT;
         }
@@ -46,11 +46,29 @@ record Agreement(Report own, List<Report> all) {
 
     /** Peers that start before ZooKeeper, as after a power cut, must not mistake that for the operator's signal. */
     private boolean isArmed() {
-        return all.stream().anyMatch(report -> report.armed() || report.phase() == Phase.FENCED);
+        return all.stream().anyMatch(report -> report.findings().armed() || report.phase() == Phase.FENCED);
     }
 
+    private boolean hasDryRun() {
+        return all.stream().anyMatch(report -> report.findings().purpose() != Report.Purpose.TAKE_OVER);
+    }
+
+    EnsembleChecks checks() {
+        return new EnsembleChecks(own, all);
+    }
+
+    /** All servers that some peer counts in the last serving quorum. Once every peer has voted, all get the same result. */
+    ServingQuorum lastQuorum() {
+        return all.stream().map(report -> report.findings().quorum()).reduce(ServingQuorum.NONE, ServingQuorum::union);
+    }
+
+    /** The winner of ZooKeeper's election among the last serving quorum. The fences of earlier releases name none. */
     Report newest() {
-        return Collections.max(all, Report.ELECTION);
+        Set<PeerId> voters = lastQuorum().voters();
+        return all.stream()
+                .filter(report -> voters.isEmpty() || voters.contains(report.peer()))
+                .max(Report.ELECTION)
+                .orElse(own);
     }
 
     private List<PeerId> in(Phase phase) {
@@ -68,16 +86,35 @@ record Agreement(Report own, List<Report> all) {
             return "not ready: peers " + in(Phase.INSTALLED)
                     + " hold the state of an earlier take-over; stop them, empty their data directories, and start them again";
         }
-        if (!in(Phase.UNREACHABLE).isEmpty()) {
-            return "not ready: peers " + in(Phase.UNREACHABLE) + " are unreachable; start them with --take-over";
+        List<Check> checks = checks().blocking();
+        List<PeerId> running = in(Phase.RUNNING);
+        if (running.isEmpty()
+                && in(Phase.UNREACHABLE).isEmpty()
+                && in(Phase.NOT_READY).isEmpty()
+                && !hasDryRun()) {
+            if (isArmed()) {
+                return "taking over";
+            } else if (in(Phase.BUSY).isEmpty()) {
+                return "not ready: no peer has seen ZooKeeper running and ready; start ZooKeeper";
+            }
         }
-        if (!in(Phase.NOT_READY).isEmpty()) {
-            return "not ready: see the logs of peers " + in(Phase.NOT_READY);
+        String last = running.size() == 1 ? " (a restart or crash of this last server counts too)" : "";
+        for (Check check : checks) {
+            if (check.failed()) {
+                boolean mayStart = isArmed()
+                        && !running.isEmpty()
+                        && !hasDryRun()
+                        && running.size() + in(Phase.STOPPED).size() == all.size();
+                return "not ready: " + check.detail()
+                        + (mayStart
+                                ? ". The peers were ready before, so stopping servers " + running
+                                        + " still starts the take-over" + last
+                                : "");
+            }
         }
-        if (!in(Phase.RUNNING).isEmpty()) {
-            return "ready to take over: stop ZooKeeper servers " + in(Phase.RUNNING)
-                    + (in(Phase.RUNNING).size() == 1 ? " (a restart or crash of this last server counts too)" : "");
-        }
-        return isArmed() ? "taking over" : "not ready: no peer has seen ZooKeeper running; start ZooKeeper";
+        // The operator may rely on this line even if a peer dies next.
+        return all.stream().allMatch(report -> report.findings().armed())
+                ? "ready to take over: stop ZooKeeper servers " + running + last
+                : "not ready: the peers are checking ZooKeeper's files";
     }
 }

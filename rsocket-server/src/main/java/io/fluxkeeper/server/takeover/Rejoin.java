@@ -28,7 +28,7 @@ final class Rejoin {
 
     private Rejoin() {}
 
-    /** Returns the configuration for a peer that starts empty beside a completed fence. */
+    /** Returns the configuration for a peer that starts empty after the take-over. */
     static ServerConfig begin(ServerConfig config, ConfigText text) throws IOException {
         if (!config.id().equals(config.ensemble().firstKey())) {
             return config;

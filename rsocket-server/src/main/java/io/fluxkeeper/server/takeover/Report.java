@@ -2,16 +2,16 @@ package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.core.PeerId;
 import java.util.Comparator;
+import java.util.List;
 
 /**
  * A peer's progress, as it tells the other peers.
  *
- * @param armed whether the peer has been ready while its ZooKeeper server ran
  * @param epoch the epoch of the server's vote; {@link #NO_VOTE} for an observer
  * @param zxid the last zxid in the server's files; final from {@link Phase#FENCED} on
  * @param digest the digest of the installed state; 0 if there is none, or it is unknown
  */
-record Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid, long digest) {
+record Report(PeerId peer, Phase phase, long epoch, long zxid, long digest, ServerState server, Findings findings) {
     static final long NO_VOTE = -1;
 
     /** The order of votes in ZooKeeper's FastLeaderElection. */
@@ -19,12 +19,17 @@ record Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid, lo
             .thenComparingLong(Report::zxid)
             .thenComparing(Report::peer);
 
+    private static final int FIELDS = 13;
+
     enum Phase {
         /** The peer has sent no recent report. */
         UNREACHABLE,
+        /** The peer has not finished checking its server's files. */
+        BUSY,
         NOT_READY,
-        /** The peer is ready, and its ZooKeeper server runs. */
+        /** The files have passed the checks, and the ZooKeeper server runs. */
         RUNNING,
+        /** The server has stopped, and its files have passed the checks since. */
         STOPPED,
         /** The ZooKeeper server has stopped, and cannot start again. */
         FENCED,
@@ -32,33 +37,68 @@ record Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid, lo
         INSTALLED
     }
 
-    Report(PeerId peer, Phase phase, boolean armed, long epoch, long zxid) {
-        this(peer, phase, armed, epoch, zxid, 0);
+    /** Whether a peer's limits hold ZooKeeper's sessions, connections and watches. */
+    enum Fit {
+        PENDING,
+        FITS,
+        TOO_SMALL
     }
 
-    Report installed(long stateDigest) {
-        return new Report(peer, Phase.INSTALLED, armed, epoch, zxid, stateDigest);
+    enum Purpose {
+        TAKE_OVER,
+        DRY_RUN,
+        /** The dry run has its result, and stays only for the other peers. */
+        DRY_RUN_DONE
+    }
+
+    /**
+     * A peer's conclusions from all reports.
+     *
+     * @param armed whether the peer has ever seen every check pass
+     * @param quorum the last one that the peer has seen; final from {@link Phase#FENCED} on
+     */
+    record Findings(boolean armed, Fit fit, ServingQuorum quorum, Purpose purpose) {
+        static final Findings NONE = new Findings(false, Fit.PENDING, ServingQuorum.NONE, Purpose.TAKE_OVER);
     }
 
     static Report of(PeerId peer, Phase phase) {
-        return new Report(peer, phase, false, NO_VOTE, 0);
+        return new Report(peer, phase, 0, 0, 0, ServerState.STOPPED, Findings.NONE);
+    }
+
+    static Report vote(PeerId peer, long epoch, long zxid, ServingQuorum quorum) {
+        Findings fixed = new Findings(true, Fit.FITS, quorum, Purpose.TAKE_OVER);
+        return new Report(peer, Phase.FENCED, epoch, zxid, 0, ServerState.STOPPED, fixed);
+    }
+
+    Report in(Phase other) {
+        return new Report(peer, other, epoch, zxid, digest, server, findings);
+    }
+
+    Report installed(long stateDigest) {
+        return new Report(peer, Phase.INSTALLED, epoch, zxid, stateDigest, server, findings);
     }
 
     String encode() {
-        return phase + " " + armed + " " + epoch + " " + zxid + " " + digest;
+        return phase + " " + epoch + " " + zxid + " " + digest + " " + findings.armed + " " + findings.fit + " "
+                + findings.quorum.encode() + " " + findings.purpose + " " + server.encode();
     }
 
     static Report decode(PeerId peer, String line) {
-        String[] fields = line.split(" ", -1);
-        if (fields.length != 5) {
+        List<String> fields = List.of(line.split(" ", -1));
+        if (fields.size() != FIELDS) {
             throw new IllegalArgumentException("its report is malformed");
         }
         return new Report(
                 peer,
-                Phase.valueOf(fields[0]),
-                Boolean.parseBoolean(fields[1]),
-                Long.parseLong(fields[2]),
-                Long.parseLong(fields[3]),
-                Long.parseLong(fields[4]));
+                Phase.valueOf(fields.get(0)),
+                Long.parseLong(fields.get(1)),
+                Long.parseLong(fields.get(2)),
+                Long.parseLong(fields.get(3)),
+                ServerState.decode(fields.subList(8, FIELDS)),
+                new Findings(
+                        Boolean.parseBoolean(fields.get(4)),
+                        Fit.valueOf(fields.get(5)),
+                        ServingQuorum.decode(fields.get(6)),
+                        Purpose.valueOf(fields.get(7))));
     }
 }

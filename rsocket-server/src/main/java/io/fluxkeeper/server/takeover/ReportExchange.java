@@ -44,7 +44,7 @@ final class ReportExchange implements AutoCloseable {
     private static final Duration SEND_INTERVAL = Duration.ofMillis(25);
     private static final Duration REDIAL_DELAY = Duration.ofMillis(250);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-    private static final int LINE_BYTES_MAX = 256;
+    private static final int LINE_BYTES_MAX = 2 << 10;
 
     /** A busy or frozen peer does not notice that its server has restarted, so {@link Phase#STOPPED} expires. */
     private static final Duration STOPPED_AGE_MAX = Duration.ofMillis(500);
@@ -56,7 +56,7 @@ final class ReportExchange implements AutoCloseable {
 
         Report current() {
             return report.phase() == Phase.STOPPED && System.nanoTime() - nanos > STOPPED_AGE_MAX.toNanos()
-                    ? Report.of(report.peer(), Phase.NOT_READY)
+                    ? report.in(Phase.BUSY)
                     : report;
         }
     }
@@ -72,7 +72,7 @@ final class ReportExchange implements AutoCloseable {
     ReportExchange(ServerConfig config, List<Integer> ports) {
         Map<PeerId, HostPort> addresses = addresses(config, ports);
         this.config = config;
-        this.own = new DatedReport(Report.of(config.id(), Phase.NOT_READY));
+        this.own = new DatedReport(Report.of(config.id(), Phase.BUSY));
         this.tls = TlsPorts.ofPeers(config);
         int port = Objects.requireNonNull(addresses.remove(config.id())).port();
         if (!addresses.isEmpty()) {

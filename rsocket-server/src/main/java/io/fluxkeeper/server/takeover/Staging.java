@@ -81,9 +81,10 @@ record Staging(ServerConfig config) {
 
     /** Whether a peer has run in these directories, or a state has been committed. */
     boolean hasPeerData() throws IOException {
-        return Stream.concat(filesIn(config.data()).stream(), filesIn(journal()).stream())
-                .filter(Files::isRegularFile)
-                .anyMatch(file -> file.getFileName().toString().matches("(journal|state)[.-].*"));
+        return Files.exists(config.data().resolve(FINISHED))
+                || Stream.concat(filesIn(config.data()).stream(), filesIn(journal()).stream())
+                        .filter(Files::isRegularFile)
+                        .anyMatch(file -> file.getFileName().toString().matches("(journal|state)[.-].*"));
     }
 
     private static List<Path> filesIn(Path directory) throws IOException {

@@ -64,9 +64,7 @@ public final class TakeOver {
             if (file == null) {
                 return config;
             }
-            if (Files.isDirectory(config.data())) {
-                Restoration.requireFinished(new DiskFiles(config.data())); // before ZooKeeper is fenced
-            }
+            requireNoRestore(config);
             if (staging.hasPeerData()) {
                 resume(config, file);
                 return Rejoin.resume(config, text);
@@ -76,6 +74,12 @@ public final class TakeOver {
             }
             ZooKeeperSetup setup = ZooKeeperSetup.read(file, config.id());
             ZooKeeperFence fence = new ZooKeeperFence(setup.logDir());
+            if (fence.stage() == null && setup.hasLostId() && !fence.hasLogs()) {
+                LOG.warn(
+                        "{} has no myid, and ZooKeeper has no logs, so the take-over is over. Joining the other peers",
+                        setup.dataDir());
+                return Rejoin.begin(config, text);
+            }
             guard = new StartGuard(fence, reservation);
             if (fence.stage() == Stage.COMPLETE) {
                 return Rejoin.begin(config, text);
@@ -92,14 +96,7 @@ public final class TakeOver {
 
     private void standBy(ServerConfig config, Path file, ZooKeeperSetup setup, Runnable warmUp)
             throws IOException, InterruptedException {
-        setup.requireReplaceableBy(config);
-        if (config.acceptLoss() || !config.found().equals(config.ensemble().keySet())) {
-            throw new ConfigException("--take-over needs all peers; remove --found and --accept-loss");
-        }
-        SaslSettings sasl = config.sasl();
-        if (sasl != null) {
-            SaslService unused = SaslService.of(sasl); // an unusable file must fail while ZooKeeper still runs
-        }
+        requireUsable(config, setup);
         ZooKeeperFence fence = new ZooKeeperFence(setup.logDir());
         if (fence.stage() == null) {
             PortReservation.requireNewPortsFree(config, setup);
@@ -118,6 +115,25 @@ public final class TakeOver {
         }
         pending = fence;
         LOG.info("ZooKeeper's last state is installed. Starting the peer");
+    }
+
+    private static void requireNoRestore(ServerConfig config) throws IOException {
+        if (Files.isDirectory(config.data())) {
+            Restoration.requireFinished(new DiskFiles(config.data()));
+        }
+    }
+
+    /** Fails now if the peer could not start once ZooKeeper is fenced. */
+    static void requireUsable(ServerConfig config, ZooKeeperSetup setup) throws IOException {
+        requireNoRestore(config);
+        setup.requireReplaceableBy(config);
+        if (config.acceptLoss() || !config.found().equals(config.ensemble().keySet())) {
+            throw new ConfigException("--take-over needs all peers; remove --found and --accept-loss");
+        }
+        SaslSettings sasl = config.sasl();
+        if (sasl != null) {
+            SaslService unused = SaslService.of(sasl);
+        }
     }
 
     /** Handles the flag on a peer that has data: the take-over was interrupted near its end, or is long over. */

@@ -1,7 +1,9 @@
 package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.TlsSettings;
 import io.fluxkeeper.server.migration.zoocfg.ZooKeeperSetup;
+import io.fluxkeeper.server.takeover.ServerState.Mode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -10,21 +12,122 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Matcher;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether the local ZooKeeper server runs. It keeps one idle connection, so that ZooKeeper logs little. */
+/** Asks the local ZooKeeper server for its state. One idle connection shows at once when it stops, so that questions can be rare. */
 final class ZooKeeperProbe implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 2_000;
-    private static final int ANSWER_BYTES_MAX = 4 << 10;
-    private static final Pattern ZXID = Pattern.compile("Zxid: 0x(\\p{XDigit}{1,16})");
+    private static final int ANSWER_BYTES_MAX = 1 << 20;
+    private static final Duration MODE_INTERVAL = Duration.ofSeconds(1);
+
+    /** Counting makes the server walk all watched paths. */
+    private static final Duration WATCHES_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Pattern ZXID = Pattern.compile("(?m)^Zxid: 0x(\\p{XDigit}{1,16})");
+    private static final Pattern MODE = Pattern.compile("(?m)^Mode: (leader|follower|observer|standalone)");
+    private static final Pattern VERSION = Pattern.compile("(?m)^Zookeeper version: (\\d{1,4}\\.\\d{1,4}\\.\\d{1,4})");
+    private static final Pattern CONNECTIONS = Pattern.compile("(?m)^Connections: (\\d{1,10})");
+    private static final Pattern WATCHES = Pattern.compile("(?m)^zk_watch_count\\s+(\\d{1,10})");
 
     private final ZooKeeperSetup setup;
+    private final @Nullable TlsSettings tls;
     private @Nullable Socket idle;
+    private ServerState state = ServerState.STOPPED;
+    private long committed;
+    private long nextModeNanos = System.nanoTime();
+    private long nextWatchesNanos = System.nanoTime();
 
-    ZooKeeperProbe(ZooKeeperSetup setup) {
+    ZooKeeperProbe(ZooKeeperSetup setup, @Nullable TlsSettings tls) {
         this.setup = setup;
+        this.tls = tls;
+    }
+
+    /** The state at the last {@link #refresh}. */
+    ServerState state() {
+        return state;
+    }
+
+    /** The last transaction that the server has named as committed; 0 if there is none. */
+    long committedZxid() {
+        return committed;
+    }
+
+    /** Updates the state, and returns whether the server runs. */
+    boolean refresh() throws IOException {
+        if (!isRunning()) {
+            state = state.withoutFigures(Mode.STOPPED);
+            return false;
+        }
+        if (state.mode() == Mode.STOPPED || System.nanoTime() - nextModeNanos >= 0) {
+            state = askState();
+            nextModeNanos = System.nanoTime() + MODE_INTERVAL.toNanos();
+        }
+        return true;
+    }
+
+    private ServerState askState() {
+        String answer;
+        try {
+            answer = ask("srvr"); // ZooKeeper allows this word whatever its whitelist says
+        } catch (SocketTimeoutException | ConnectException gone) {
+            return state.withoutFigures(Mode.SILENT);
+        } catch (IOException | IllegalArgumentException refused) {
+            answer = "";
+        }
+        if (answer.isEmpty()) {
+            // A server that has answered before does accept the certificate.
+            return state.withoutFigures(setup.plainAddress() == null && !state.served() ? Mode.UNKNOWN : Mode.SILENT);
+        }
+        Optional<String> mode = find(MODE, answer);
+        if (mode.isEmpty()) {
+            return state.withoutFigures(Mode.NOT_SERVING);
+        }
+        long zxid =
+                find(ZXID, answer).map(hex -> Long.parseUnsignedLong(hex, 16)).orElse(0L);
+        committed = (int) zxid == 0 ? 0 : zxid; // the start of an epoch is in no log
+        return new ServerState(
+                Mode.valueOf(mode.get().toUpperCase(Locale.ROOT)),
+                true,
+                find(VERSION, answer).orElse(ServerState.NO_VERSION),
+                count(CONNECTIONS, answer),
+                countWatches());
+    }
+
+    private long countWatches() {
+        if (state.mode().serves() && System.nanoTime() - nextWatchesNanos < 0) {
+            return state.watches();
+        }
+        nextWatchesNanos = System.nanoTime() + WATCHES_INTERVAL.toNanos();
+        try {
+            return count(WATCHES, ask("mntr")); // wchs leaves out the watches on children
+        } catch (IOException | IllegalArgumentException silent) {
+            return state.watches();
+        }
+    }
+
+    private static long count(Pattern line, String answer) {
+        return find(line, answer).map(Long::valueOf).orElse(ServerState.UNCOUNTED);
+    }
+
+    private static Optional<String> find(Pattern line, String answer) {
+        return line.matcher(answer).results().findFirst().map(match -> match.group(1));
+    }
+
+    /** @throws IllegalArgumentException if the peer's TLS files cannot be used */
+    private String ask(String word) throws IOException {
+        try (Socket plain = connect(setup.clientAddresses().get(0))) {
+            plain.setSoTimeout(TIMEOUT_MILLIS);
+            try (Socket socket = setup.plainAddress() != null || tls == null
+                    ? plain
+                    : ProbeTls.around(plain, tls.files().load())) {
+                socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+                return new String(socket.getInputStream().readNBytes(ANSWER_BYTES_MAX), StandardCharsets.US_ASCII);
+            }
+        }
     }
 
     /** Only a refused connection counts as stopped. A frozen server, or one without a quorum, still runs. */
@@ -49,24 +152,6 @@ final class ZooKeeperProbe implements AutoCloseable {
             return socket.getInputStream().read() >= 0;
         } catch (IOException failure) {
             return failure instanceof SocketTimeoutException;
-        }
-    }
-
-    /** Asks {@code srvr} for the last committed transaction. Returns 0 if the server names none, or has only a secure port. */
-    long committedZxid() {
-        HostPort address = setup.plainAddress();
-        if (address == null) {
-            return 0;
-        }
-        try (Socket socket = connect(address)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            Matcher line = ZXID.matcher(
-                    new String(socket.getInputStream().readNBytes(ANSWER_BYTES_MAX), StandardCharsets.US_ASCII));
-            long zxid = line.find() ? Long.parseUnsignedLong(line.group(1), 16) : 0;
-            return (int) zxid == 0 ? 0 : zxid; // the start of an epoch is in no log
-        } catch (IOException silent) {
-            return 0;
         }
     }
 

@@ -137,6 +137,36 @@ class ZooKeeperMirrorTest {
     }
 
     @Test
+    void damageIsFoundWhileTheServerRunsButAnUnfinishedTransactionIsNoDamage() throws IOException {
+        byte[] bytes = log(1, 3);
+        for (int written = 16; written < bytes.length; written++) {
+            Files.write(file("log.", 1), Arrays.copyOf(Arrays.copyOf(bytes, written), 1_000));
+            mirror.catchUp(false);
+            mirror.requireIntactEnd();
+        }
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file("log.", 1), bytes);
+        mirror = new ZooKeeperMirror(directory, directory);
+        mirror.catchUp(false);
+        assertThatThrownBy(mirror::requireIntactEnd).hasMessageContaining("is damaged");
+    }
+
+    @Test
+    void theChangesSinceAConversionAreKnownUntilTheTreeIsLoadedAgain() throws IOException {
+        log(1, 5);
+        assertThat(znodes()).isEqualTo(5);
+        log(1, 7);
+        mirror.catchUp(false);
+        assertThat(mirror.convertChanges().znodes()).isEqualTo(ZnodeTree.BUILT_IN.size() + 2);
+        assertThat(znodes()).isEqualTo(7);
+        log(9, 1);
+        mirror.catchUp(false);
+        assertThatThrownBy(mirror::convertChanges).hasMessageContaining("are missing from the logs");
+        mirror.catchUp(false);
+        assertThat(mirror.convertChanges()).isNull();
+    }
+
+    @Test
     void aGapIsRefused() throws IOException {
         log(1, 2);
         log(4, 1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.txn.CloseSessionTxn;
@@ -33,10 +34,10 @@ class ZooKeeperTreeTest {
     @Test
     void sessionIdOfServer255IsNotMistakenForATtl() {
         assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_2a3b_4c5d_0001L)
-                        .isEphemeral())
+                        .isEphemeral(Set.of()))
                 .isTrue();
         assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_0000_0000_03e8L)
-                        .ttl())
+                        .ttl(Set.of()))
                 .isEqualTo(1_000);
     }
 }

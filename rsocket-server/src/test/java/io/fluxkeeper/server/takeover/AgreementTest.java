@@ -4,16 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.takeover.Agreement.Step;
+import io.fluxkeeper.server.takeover.Report.Findings;
+import io.fluxkeeper.server.takeover.Report.Fit;
 import io.fluxkeeper.server.takeover.Report.Phase;
+import io.fluxkeeper.server.takeover.Report.Purpose;
+import io.fluxkeeper.server.takeover.ServerState.Mode;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class AgreementTest {
     private static Report report(int peer, Phase phase, long epoch, long zxid) {
-        return new Report(new PeerId(peer), phase, true, epoch, zxid);
+        return Report.vote(new PeerId(peer), epoch, zxid, ServingQuorum.NONE).in(phase);
+    }
+
+    private static Report running(int peer, Mode mode, Purpose purpose) {
+        Findings armed = new Findings(true, Fit.FITS, ServingQuorum.NONE, purpose);
+        return new Report(new PeerId(peer), Phase.RUNNING, 1, 1, 0, new ServerState(mode, true, "3.9.7", 1, 1), armed);
     }
 
     private static List<Step> steps(Report... all) {
@@ -23,7 +33,7 @@ class AgreementTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"UNREACHABLE", "NOT_READY", "RUNNING"})
+    @EnumSource(names = {"UNREACHABLE", "BUSY", "NOT_READY", "RUNNING"})
     void aMajorityIsNotEnough(Phase third) {
         for (Phase two : List.of(Phase.STOPPED, Phase.FENCED)) {
             assertThat(steps(report(1, two, 1, 5), report(2, two, 1, 5), report(3, third, 1, 1)))
@@ -51,11 +61,55 @@ class AgreementTest {
 
     @Test
     void theOperatorLearnsWhenOneRestartWouldStartTheTakeOver() {
-        Report own = report(1, Phase.RUNNING, 1, 1);
+        Report own = running(1, Mode.LEADER, Purpose.TAKE_OVER);
         assertThat(new Agreement(own, List.of(own, report(2, Phase.STOPPED, 1, 1))).describe())
                 .contains("restart");
-        assertThat(new Agreement(own, List.of(own, report(2, Phase.RUNNING, 1, 1))).describe())
+        assertThat(new Agreement(own, List.of(own, running(2, Mode.FOLLOWER, Purpose.TAKE_OVER))).describe())
+                .startsWith("ready to take over")
                 .doesNotContain("restart");
+    }
+
+    @Test
+    void onlyServersOfTheLastQuorumCanWinWhicheverPeerHasSeenThem() {
+        assertThat(steps(
+                        Report.vote(new PeerId(1), 1, 5, ServingQuorum.decode("checked-exists,1,3")),
+                        Report.vote(new PeerId(2), 1, 6, ServingQuorum.NONE),
+                        Report.vote(new PeerId(3), 1, 4, ServingQuorum.decode("checked-exists,2,3")),
+                        Report.vote(new PeerId(4), 9, 9, ServingQuorum.NONE)))
+                .containsExactly(Step.WAIT, Step.INSTALL, Step.WAIT, Step.WAIT);
+    }
+
+    @Test
+    void onePeerInADryRunPreventsTheTakeOver() {
+        Report own = running(1, Mode.LEADER, Purpose.TAKE_OVER);
+        Report dryRun = running(2, Mode.FOLLOWER, Purpose.DRY_RUN);
+        assertThat(new Agreement(own, List.of(own, dryRun)).describe())
+                .startsWith("not ready: peers [2] run with --dry-run");
+        assertThat(steps(own.in(Phase.STOPPED), dryRun.in(Phase.STOPPED))).containsOnly(Step.WAIT);
+    }
+
+    @Test
+    void followersAloneAreNoQuorum() {
+        Report own = running(1, Mode.FOLLOWER, Purpose.TAKE_OVER);
+        assertThat(new Agreement(own, List.of(own, running(2, Mode.FOLLOWER, Purpose.TAKE_OVER))).describe())
+                .startsWith("not ready: ZooKeeper has no quorum");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.6.3, true",
+        "3.7.2, true",
+        "3.8.3, true",
+        "3.8.4, false",
+        "3.8.10, false",
+        "3.9.1, true",
+        "3.9.2, false",
+        "3.10.0, false",
+        "unknown, false"
+    })
+    void existsIsOpenInTheseVersions(String version, boolean open) {
+        assertThat(new ServerState(Mode.LEADER, true, version, 0, 0).hasOpenExists())
+                .isEqualTo(open);
     }
 
     @Test

@@ -122,6 +122,11 @@ public record ZooKeeperSetup(
         return Map.entry(name, nearest);
     }
 
+    /** Whether this member of an ensemble has no {@code myid}, without which it cannot start. */
+    public boolean hasLostId() {
+        return !servers.isEmpty() && Files.notExists(dataDir.resolve("myid"));
+    }
+
     public @Nullable HostPort plainAddress() {
         return address(ConfigKey.ZOOKEEPER_ADDRESS, ConfigKey.ZOOKEEPER_PORT);
     }

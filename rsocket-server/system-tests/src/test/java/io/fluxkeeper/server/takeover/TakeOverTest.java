@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.takeover;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,7 +23,6 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -170,11 +168,10 @@ class TakeOverTest {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try (ServerSocket other = new ServerSocket()) {
             Future<ServerConfig> installed;
-            try (ServerSocket server = listenAsZooKeeper()) {
+            try (FakeZooKeeper server = new FakeZooKeeper(ports.get(0), "standalone")) {
                 installed = thread.submit(this::standBy);
-                answerSrvr(server, 0);
+                awaitQuestions(server, 3);
                 other.bind(new InetSocketAddress("127.0.0.1", ports.get(1)));
-                server.accept().close();
             }
             await().during(Duration.ofSeconds(1)).until(() -> new ZooKeeperFence(directory).stage() == null);
             assertThatCode(other::close).doesNotThrowAnyException();
@@ -189,13 +186,11 @@ class TakeOverTest {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {
             Future<ServerConfig> installed;
-            try (ServerSocket server = listenAsZooKeeper()) {
+            try (FakeZooKeeper server = new FakeZooKeeper(ports.get(0), "standalone")) {
                 installed = thread.submit(this::standBy);
-                answerSrvr(server, 0);
-                Socket idle = server.accept();
-                try (idle) {
-                    answerSrvr(server, 1);
-                }
+                awaitQuestions(server, 3);
+                server.zxid = 1;
+                awaitQuestions(server, 1);
             }
             assertThat(installed).succeedsWithin(Duration.ofSeconds(20));
             serve(installed.get()).block();
@@ -204,16 +199,14 @@ class TakeOverTest {
         }
     }
 
-    private static void answerSrvr(ServerSocket server, int zxid) throws IOException {
-        try (Socket caller = server.accept()) {
-            assertThat(caller.getInputStream().readNBytes(4)).asString().isEqualTo("srvr");
-            caller.getOutputStream().write(("Zxid: 0x" + zxid).getBytes(UTF_8));
-        }
+    private static void awaitQuestions(FakeZooKeeper server, int count) {
+        int before = server.asked.get();
+        await().atMost(FakeSite.PATIENCE).until(() -> server.asked.get() >= before + count);
     }
 
     @Test
     void aBusyPeerStopsReportingThatItsServerHasStopped() {
-        Report own = new Report(new PeerId(1), Phase.STOPPED, true, 0, 0);
+        Report own = Report.vote(new PeerId(1), 0, 0, ServingQuorum.NONE).in(Phase.STOPPED);
         try (ReportExchange first = exchangeOf(1);
                 ReportExchange busy = exchangeOf(2)) {
             await().atMost(Duration.ofSeconds(30)).until(() -> {
@@ -266,11 +259,13 @@ class TakeOverTest {
         });
     }
 
-    private String checkReadiness() throws IOException {
+    private String checkReadiness() throws IOException, InterruptedException {
         ServerConfig config = ServerConfig.of(text);
         ZooKeeperMirror mirror = new ZooKeeperMirror(directory, directory);
         mirror.catchUp(false);
-        return new Readiness(config).check(mirror, ZooKeeperSetup.read(directory.resolve("zoo.cfg"), config.id()));
+        return new Readiness(config, new Checklist())
+                .check(mirror, ZooKeeperSetup.read(directory.resolve("zoo.cfg"), config.id()), true)
+                .text();
     }
 
     @Test
@@ -283,7 +278,7 @@ class TakeOverTest {
     }
 
     @Test
-    void theExpectedPauseNamesASnapshotTransferSeparately() throws IOException {
+    void theExpectedPauseNamesASnapshotTransferSeparately() throws Exception {
         assertThat(checkReadiness()).matches(".*expected pause [\\d.]+ s");
         text.set(ConfigKey.ID, "1").set(ConfigKey.ENSEMBLE, "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402");
         assertThat(checkReadiness()).matches(".*expected pause [\\d.]+ s \\([\\d.]+ s with a snapshot transfer\\)");

@@ -35,6 +35,7 @@ class SingleServerTakeOverIT {
         try (TakeOverSite site = new TakeOverSite(directory, 1)) {
             site.startZooKeepers();
             assertRefused(site.startPeer(1, "--zookeeper-port=0"), "must be as in ZooKeeper");
+            assertThat(site.startPeer(1, "--dry-run").awaitExit()).isZero();
             ZooKeeper closed = site.connect(SESSION_MILLIS);
             closed.close();
             try (ZooKeeper client = site.connect(SESSION_MILLIS);
@@ -44,6 +45,9 @@ class SingleServerTakeOverIT {
                         site.file(1, "peer.yaml"),
                         "\naudit: on\njournal:\n  directory: " + site.file(1, "journal"),
                         StandardOpenOption.APPEND);
+                ChildProcess failing = site.startPeer(1, "--dry-run", "--json");
+                assertThat(failing.awaitExit()).isEqualTo(1);
+                assertThat(failing.output()).contains("{\"name\":\"znodes\",\"result\":\"fail\"");
                 site.startPeer(1);
                 site.awaitLogs("/zookeeper/users: the path is reserved");
                 client.delete("/zookeeper/users", -1);

@@ -47,6 +47,7 @@ final class TakeOverSite implements AutoCloseable {
     String zooKeeperClassPath = Launcher.CLASS_PATH;
     String consensus = "zab";
     String heap = "256m";
+    String compiler = "-XX:TieredStopAtLevel=1";
 
     private final Path directory;
     private final List<Integer> ports;
@@ -107,7 +108,7 @@ final class TakeOverSite implements AutoCloseable {
     }
 
     private Launcher java(int id, String name, Object... options) {
-        return Launcher.java("-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", List.of(options))
+        return Launcher.java("-Xmx" + heap, compiler, "-XX:+UseSerialGC", List.of(options))
                 .outputTo(file(id, name + "-" + ++starts + ".log"));
     }
 
@@ -133,6 +134,16 @@ final class TakeOverSite implements AutoCloseable {
 
     void killZooKeeper(int id) {
         zooKeepers.get(id).kill();
+    }
+
+    ChildProcess zooKeeper(int id) {
+        return zooKeepers.get(id);
+    }
+
+    void emptyZooKeeper(int id) throws IOException {
+        for (String files : List.of("data", "logs")) {
+            Files.move(file(id, files + "/version-2"), file(id, files + "-" + ++starts));
+        }
     }
 
     void stopZooKeepers() {

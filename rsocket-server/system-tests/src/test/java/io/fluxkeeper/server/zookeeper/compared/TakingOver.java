@@ -8,7 +8,9 @@ import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.zookeeper.compared.SecureClients.Credentials;
 import io.fluxkeeper.server.zookeeper.compared.TakeOverSite.Port;
 import java.io.File;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -45,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The long runs of a take-over: a large tree, killed processes, an older ZooKeeper, and a secured one. */
+/** The long runs of a take-over: a large tree, killed processes, faulty servers, an older ZooKeeper, and a secured one. */
 @Timeout(value = 1800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakingOver {
     private static final int ZNODES = Integer.getInteger("takeover.znodes", 100_000);
@@ -73,6 +76,7 @@ class TakingOver {
                 directory, IntStream.rangeClosed(1, servers).boxed().toArray(Integer[]::new))) {
             site.heap = (384 + ZNODES / 600) + "m";
             site.peerOptions.clear();
+            site.compiler = "-XX:+TieredCompilation";
             site.startZooKeepers();
             fill(site);
             for (int i = 0; i < 4; i++) {
@@ -184,6 +188,113 @@ class TakingOver {
         }
     }
 
+    private enum Fault {
+        /** The server has been off since the others were rebuilt. */
+        STALE,
+        DAMAGED,
+        /** The server freezes while the peers follow, and wakes up only as the others stop. */
+        SLOW
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void readyIsFollowedByOneServiceDespiteAFaultyServer(int seed) throws Exception {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        Fault fault = Fault.values()[seed % Fault.values().length];
+        int victim = 1 + random.nextInt(3);
+        try (TakeOverSite site = new TakeOverSite(directory, 1, 2, 3)) {
+            site.consensus = random.nextBoolean() ? "zab" : "multi-paxos";
+            site.zooKeeperOptions.add("-Dzookeeper.preAllocSize=64");
+            site.startZooKeepers();
+            List<Integer> others = site.ids.stream().filter(id -> id != victim).toList();
+            if (fault == Fault.STALE) {
+                rebuildWithout(site, others, random);
+            }
+            try (TakeOverWriter writer = new TakeOverWriter(site.connect(SESSION_MILLIS))) {
+                writer.awaitProgress();
+                if (fault == Fault.DAMAGED) {
+                    site.killZooKeeper(victim);
+                    damageLog(site, victim, random);
+                }
+                site.ids.forEach(site::startPeer);
+                String verdict = site.peer(others.get(0))
+                        .awaitLine(line -> line.contains(TakeOverSite.READY)
+                                || line.contains("not ready: servers [" + victim + "]")
+                                || line.contains("not ready: see the logs of peers [" + victim + "]"));
+                if (!verdict.contains(TakeOverSite.READY)) {
+                    site.killZooKeeper(victim);
+                    site.emptyZooKeeper(victim); // the remedy that the message names
+                    site.startZooKeeper(victim);
+                    site.awaitLog(others.get(0), TakeOverSite.READY);
+                }
+                System.out.printf("seed %d, %s, server %d %s: %s%n", seed, site.consensus, victim, fault, verdict);
+                if (fault == Fault.SLOW) {
+                    site.zooKeeper(victim).signal("STOP");
+                    Thread.sleep(random.nextInt(4_000));
+                    others.forEach(site::killZooKeeper);
+                    site.zooKeeper(victim).signal("CONT");
+                }
+                site.stopZooKeepers();
+                site.awaitTakeOver();
+                site.ids.forEach(id -> assertThat(site.fence(id)).exists());
+                writer.assertNothingLost();
+            }
+        }
+    }
+
+    /** Leaves one stopped server with an old tree, and with a later epoch than the others or the same one. */
+    private static void rebuildWithout(TakeOverSite site, List<Integer> rebuilt, Random random) throws Exception {
+        for (int elections = random.nextInt(3); elections > 0; elections--) {
+            int leader = site.leader();
+            site.killZooKeeper(leader);
+            site.startZooKeeper(leader);
+            site.awaitServing();
+        }
+        try (ZooKeeper client = site.connect(SESSION_MILLIS)) {
+            for (int writes = random.nextInt(2_000); writes > 0; writes--) {
+                client.setData("/", null, -1, (code, path, context, stat) -> {}, null);
+            }
+            client.create("/old", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }
+        site.stopZooKeepers();
+        for (int id : rebuilt) {
+            site.emptyZooKeeper(id);
+            site.startZooKeeper(id);
+        }
+    }
+
+    /** Flips a bit in the first transactions, which a server has logged unless it is far behind. */
+    private static void damageLog(TakeOverSite site, int id, Random random) throws IOException {
+        try (Stream<Path> logs = Files.list(site.file(id, "logs/version-2"))) {
+            Path log = logs.sorted().findFirst().orElseThrow();
+            byte[] bytes = Files.readAllBytes(log);
+            bytes[16 + random.nextInt(500)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+            Files.write(log, bytes);
+        }
+    }
+
+    @Test
+    void aSecurePortAloneIsAskedWithThePeersCertificate() throws Exception {
+        try (SecureClients clients = new SecureClients(directory);
+                TakeOverSite site = new TakeOverSite(directory, 1)) {
+            Path zooCfg = site.file(1, "zoo.cfg");
+            Files.writeString(zooCfg, Files.readString(zooCfg).replace("clientPort", "secureClientPort"));
+            site.configure(
+                    1, "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory", "ssl.clientAuth=need");
+            site.configure(
+                    1,
+                    clients.stores("ssl.", "server").entrySet().stream()
+                            .map(Object::toString)
+                            .toArray(String[]::new));
+            site.startZooKeeper(1);
+            site.startPeers();
+            assertThat(site.peer(1).awaitLine(line -> line.contains(TakeOverSite.READY)))
+                    .doesNotContain("not checked");
+            site.stopZooKeepers();
+            site.awaitLogs(TakeOverSite.COMPLETE);
+        }
+    }
+
     @Test
     void aCuratorLockSurvivesARollingRestartAndATakeOverFromVersion36() throws Exception {
         List<CuratorFramework> clients = new ArrayList<>();
@@ -232,6 +343,9 @@ class TakingOver {
                     assertThat(curator.getChildren().forPath("/lock")).hasSameElementsAs(line);
                 }
                 assertThat(holders).containsExactly(1);
+                List<ACL> unreadable = Arrays.asList(new ACL(31, new Id("digest", "someone:else")));
+                observer.create("/unreadable", null, unreadable, CreateMode.PERSISTENT);
+                assertThat(observer.exists("/unreadable", false)).isNotNull();
                 release.countDown();
                 await().atMost(TakeOverSite.PATIENCE)
                         .untilAsserted(() -> assertThat(holders).containsExactly(1, 2, 3, 4));

@@ -1,0 +1,134 @@
+package io.fluxkeeper.server.takeover;
+
+import io.fluxkeeper.core.admission.WriteAdmission;
+import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsSettings;
+import io.fluxkeeper.server.config.TlsUse;
+import io.fluxkeeper.server.front.Admission;
+import io.fluxkeeper.server.front.ClientLimits;
+import io.fluxkeeper.server.front.FileLimit;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.takeover.Check.Result;
+import io.fluxkeeper.server.takeover.Check.Topic;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+
+/**
+ * Compares ZooKeeper's load with this peer's limits. A peer must hold all sessions, and the connections and watches of
+ * the busiest server, since any of its clients may come here. It should hold those of all servers.
+ */
+final class Capacity {
+    private static final long HEAP_STEP = 32 << 20;
+    private static final long HEAP_MAX = 1L << 40;
+
+    /** @param pathLength the mean length of the znodes' paths, which stands for that of the watched ones */
+    record Tree(int sessions, int pathLength, long heapBytes) {}
+
+    private final ServerConfig config;
+    private final ClientLimits limits;
+    private final MemoryBudgets budgets;
+    private final FileLimit files;
+
+    Capacity(ServerConfig config, MemoryBudgets budgets, FileLimit files) {
+        this.config = config;
+        this.limits = PeerAssembly.clientLimits(config);
+        this.budgets = budgets;
+        this.files = files;
+    }
+
+    List<Check> check(Tree tree, List<ServerState> servers) {
+        LongSummaryStatistics connections =
+                servers.stream().mapToLong(ServerState::connections).summaryStatistics();
+        LongSummaryStatistics watches =
+                servers.stream().mapToLong(ServerState::watches).summaryStatistics();
+        // One heap for everything, so that the operator needs only one restart.
+        Predicate<MemoryBudgets> holdsAll = heap -> heap.tree() > tree.heapBytes()
+                && WriteAdmission.sessionsIn(heap) > tree.sessions()
+                && connectionsIn(heap) >= connections.getMax()
+                && (config.watchBytesMax() != 0 || watchesIn(heap, tree) >= watches.getMax());
+        return List.of(sessions(tree, holdsAll), connections(connections, holdsAll), watches(tree, watches, holdsAll));
+    }
+
+    private Check sessions(Tree tree, Predicate<MemoryBudgets> holdsAll) {
+        long room = WriteAdmission.sessionsIn(budgets);
+        String figures = "ZooKeeper has " + tree.sessions() + " sessions, and this peer holds " + room;
+        return tree.sessions() < room
+                ? new Check(Topic.SESSIONS, Result.PASS, figures)
+                : new Check(Topic.SESSIONS, Result.FAIL, figures + "; " + heapAdvice(holdsAll));
+    }
+
+    private Check connections(LongSummaryStatistics counts, Predicate<MemoryBudgets> holdsAll) {
+        long configured = limits.connectionsMax() == 0 ? Long.MAX_VALUE : limits.connectionsMax();
+        long sockets = FairShare.unreserved(files.socketsMax());
+        long room = Math.min(connectionsIn(budgets), Math.min(configured, sockets));
+        return compare(
+                Topic.CONNECTIONS,
+                counts,
+                room,
+                "the servers do not answer srvr",
+                wanted -> wanted > configured
+                        ? "raise limits.connectionsMax to " + wanted + ", and size the heap for it"
+                        : wanted > sockets
+                                ? "raise the limit on open files (ulimit -n)"
+                                : heapAdvice(holdsAll.and(heap -> connectionsIn(heap) >= wanted)));
+    }
+
+    private Check watches(Tree tree, LongSummaryStatistics counts, Predicate<MemoryBudgets> holdsAll) {
+        return compare(
+                Topic.WATCHES,
+                counts,
+                watchesIn(budgets, tree),
+                "the servers do not answer mntr; add it to 4lw.commands.whitelist",
+                wanted -> config.watchBytesMax() != 0
+                        ? "raise or remove limits.watchBytesMax"
+                        : heapAdvice(holdsAll.and(heap -> watchesIn(heap, tree) >= wanted)));
+    }
+
+    private static Check compare(
+            Topic topic, LongSummaryStatistics counts, long room, String whyUnknown, LongFunction<String> remedy) {
+        String unit = " " + Check.label(topic);
+        String holds = "this peer holds " + room;
+        String busiest = "the busiest server has " + counts.getMax() + unit + ", and " + holds;
+        if (counts.getMax() > room) {
+            return new Check(topic, Result.FAIL, busiest + "; " + remedy.apply(counts.getMax()));
+        }
+        if (counts.getMin() == ServerState.UNCOUNTED) {
+            return new Check(
+                    topic, Result.UNKNOWN, holds + unit + ", but ZooKeeper's cannot be counted: " + whyUnknown);
+        }
+        return counts.getSum() <= room
+                ? new Check(topic, Result.PASS, busiest)
+                : new Check(
+                        topic,
+                        Result.WARN,
+                        "all servers have " + counts.getSum() + unit + ", and " + holds
+                                + ", so clients may have to try several peers; to avoid that, "
+                                + remedy.apply(counts.getSum()));
+    }
+
+    private long connectionsIn(MemoryBudgets heap) {
+        TlsSettings tls = config.tls();
+        return Admission.zooKeeperConnectionsIn(
+                limits.connectionBytesMax(heap), tls != null && tls.clients() != TlsUse.OFF);
+    }
+
+    private long watchesIn(MemoryBudgets heap, Tree tree) {
+        return ZooKeeperWatches.watchesIn(
+                config.watchBytesMax() == 0 ? heap.watches() : config.watchBytesMax(), tree.pathLength());
+    }
+
+    /** Names the smallest heap whose budgets meet the condition. */
+    static String heapAdvice(Predicate<MemoryBudgets> sufficient) {
+        long heap = MemoryBudgets.HEAP_MIN;
+        while (heap < HEAP_MAX && !sufficient.test(new MemoryBudgets(heap))) {
+            heap += HEAP_STEP;
+        }
+        // Some collectors leave a survivor space, up to a ninth of -Xmx, out of the usable heap.
+        return "give every peer a heap of at least -Xmx" + ((heap + heap / 8) >> 20) + "m";
+    }
+}

@@ -1,0 +1,221 @@
+package io.fluxkeeper.server.takeover;
+
+import static io.fluxkeeper.server.takeover.FakeSite.PATIENCE;
+import static io.fluxkeeper.server.takeover.FakeSite.ZXID;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.migration.ZooKeeperFence.Stage;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.PeerSupervisor;
+import io.fluxkeeper.server.runtime.RunningPeer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
+import org.apache.zookeeper.txn.CreateTxn;
+import org.apache.zookeeper.txn.TxnHeader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What "ready" says about the running ensemble, and what follows it. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReadinessTest {
+    private static final String READY = "ready to take over";
+
+    @TempDir
+    private Path directory;
+
+    private static void assertNobodyFencesAfterTheStop(FakeSite site) {
+        site.stopServers();
+        await().during(Duration.ofSeconds(1))
+                .until(() -> site.ids.stream()
+                        .allMatch(id -> Files.notExists(site.fence(id).file())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0x5_0000_0001L, ZXID + 1})
+    void aServerWithAnotherEnsemblesDataBlocksTheTakeOver(long staleZxid) throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            site.stopLeader();
+            site.write(3, staleZxid, new DataTree(), Map.of());
+            site.standBy();
+            site.awaitStatus("not ready: servers [3] do not serve, but have a later epoch or zxid");
+            assertNobodyFencesAfterTheStop(site);
+        }
+    }
+
+    @Test
+    void aServerOutsideTheLastQuorumCannotWinEvenIfThePeersWereReadyBefore() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            List<Future<ServerConfig>> peers = site.standBy();
+            site.awaitStatus(READY);
+            site.stopLeader();
+            site.write(3, 0x5_0000_0001L, new DataTree(), Map.of());
+            site.awaitStatus("not ready: servers [3]", "stopping servers [1, 2] still starts the take-over");
+            site.stopServers();
+            peers.forEach(peer -> assertThat(peer).succeedsWithin(PATIENCE));
+            assertThat(site.fence(2).stage()).isEqualTo(Stage.SOURCE);
+            assertThat(site.fence(3).stage()).isEqualTo(Stage.FENCED);
+        }
+    }
+
+    private static void logCreates(Path files, String... paths) throws IOException {
+        try (FileTxnLog log = new FileTxnLog(files.toFile())) {
+            for (int i = 1; i <= paths.length; i++) {
+                TxnHeader header = new TxnHeader(1, i, ZXID + i, 0, ZooDefs.OpCode.create);
+                CreateTxn create = new CreateTxn(paths[i - 1], null, ZooDefs.Ids.OPEN_ACL_UNSAFE, false, i);
+                log.append(new Request(1, i, ZooDefs.OpCode.create, header, create, ZXID + i));
+            }
+            log.commit();
+        }
+    }
+
+    /** Writes three transactions, and damages the second. */
+    private static void writeDamagedLog(Path files) throws IOException {
+        logCreates(files, "/znode-1", "/znode-2", "/znode-3");
+        Path file = files.resolve("log." + Long.toHexString(ZXID + 1));
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(1_000); // without most of the padding
+        }
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("/znode-2")] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDamagedLogIsFoundBeforeTheFence(boolean down) throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            site.write(3, ZXID + 3, new DataTree(), Map.of());
+            writeDamagedLog(site.files(1));
+            if (down) {
+                site.server(1).close();
+            }
+            site.standBy();
+            site.awaitStatus("not ready: see the logs of peers [1]");
+            assertNobodyFencesAfterTheStop(site);
+        }
+    }
+
+    @Test
+    void aZnodeThatAppearsJustBeforeTheStopIsFoundBeforeTheFence() throws Exception {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            site.standBy();
+            site.awaitStatus(READY);
+            logCreates(site.files(1), "/zookeeper/users");
+            assertNobodyFencesAfterTheStop(site);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FakeZooKeeper.NOT_SERVING, FakeZooKeeper.FROZEN, "read-only"})
+    void zooKeeperMustHaveAQuorum(String mode) throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            site.server(1).mode = mode;
+            site.server(2).mode = mode;
+            site.standBy();
+            site.awaitStatus("not ready: ZooKeeper has no quorum");
+            site.server(2).mode = "follower";
+            site.awaitStatus(READY);
+        }
+    }
+
+    @Test
+    void everyPeerMustHoldTheWatchesOfTheBusiestServer() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            site.text(1).set(ConfigKey.WATCH_BYTES_MAX, "1MiB");
+            site.server(2).watches = 50_000;
+            site.standBy();
+            site.awaitStatus("not ready: peers [1] cannot hold ZooKeeper's clients");
+            assertNobodyFencesAfterTheStop(site);
+        }
+    }
+
+    @Test
+    void statusNamesWhatCouldNotBeCheckedAndReportsNoRejection() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            site.server(1).watches = -1;
+            site.standBy();
+            site.awaitStatus(READY);
+            assertThat(site.status(1)).startsWith("on standby: " + READY).contains("not checked: [watches]");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.8.3, true", "3.8.4, false"})
+    void existsKeepsTheRuleOfTheSource(String version, boolean open) throws Exception {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            DataTree tree = new DataTree();
+            List<ACL> writeOnly = Arrays.asList(new ACL(ZooDefs.Perms.WRITE, ZooDefs.Ids.ANYONE_ID_UNSAFE));
+            tree.createNode("/secret", new byte[1], writeOnly, 0, -1, 0, 0);
+            site.write(1, ZXID + 1, tree, Map.of());
+            site.server(1).version = version;
+            TakeOver takeOver = site.takeOver(1);
+            Future<ServerConfig> installed = site.standBy(1, takeOver);
+            site.awaitStatus(READY);
+            site.stopServers();
+            ServerConfig config = installed.get();
+            PeerSupervisor peer = new PeerSupervisor(
+                    () -> new RunningPeer(config, takeOver.components(PeerAssembly::new), null, null, () -> {}), false);
+            peer.serving().get();
+            try (ZooKeeper client = new ZooKeeper("127.0.0.1:" + site.clientPort(1), 30_000, event -> {})) {
+                assertThatThrownBy(() -> client.getData("/secret", false, null))
+                        .isInstanceOf(KeeperException.NoAuthException.class);
+                assertThatThrownBy(() -> client.exists("/zookeeper/users/a", false))
+                        .isInstanceOf(KeeperException.NoAuthException.class);
+                if (open) {
+                    CountDownLatch changed = new CountDownLatch(1);
+                    assertThat(client.exists("/secret", event -> changed.countDown()))
+                            .isNotNull();
+                    client.setData("/secret", null, -1);
+                    assertThat(changed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                            .isTrue();
+                } else {
+                    assertThatThrownBy(() -> client.exists("/secret", false))
+                            .isInstanceOf(KeeperException.NoAuthException.class);
+                }
+            } finally {
+                peer.end(RunningPeer::stop);
+                peer.terminated().get();
+            }
+        }
+    }
+
+    @Test
+    void anEmptyPeerRejoinsAfterZooKeepersDirectoryIsDeleted() throws Exception {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            site.stopServers();
+            for (int id : site.ids) {
+                Files.move(site.dataDir(id), directory.resolve("deleted-" + id));
+            }
+            Files.createDirectory(site.dataDir(2)); // a mount point stays
+            List<Future<ServerConfig>> peers = site.standBy();
+            assertThat(peers.get(0).get().found()).containsExactly(new PeerId(2), new PeerId(3));
+            assertThat(peers.get(1).get().found()).hasSize(3);
+        }
+    }
+}
