@@ -31,6 +31,15 @@ public final class WatchBudget {
         return new WatchBudget(MemoryBudgets.ofThisJvm().watches());
     }
 
+    /** The most that a budget of this size lends to the connections of ZooKeeper clients. */
+    public static long loanMax(long budgetBytes) {
+        return budgetBytes / 2;
+    }
+
+    public long max() {
+        return max;
+    }
+
     public long used() {
         return addAndGet.applyAsLong(0);
     }
@@ -68,16 +77,27 @@ public final class WatchBudget {
 
         /** Charges the bytes to this connection. Returns false, and charges nothing, if the budget has no room. */
         public boolean tryCharge(long bytes) {
+            return tryCharge(bytes, bytes);
+        }
+
+        /**
+         * Charges a watch that shares memory with other watches.
+         *
+         * @param bytes the memory that the watch adds
+         * @param bytesIfAlone the memory that the watch would take without the others. This decides whether the
+         *     connection is a light user, because the others may go away
+         */
+        public boolean tryCharge(long bytes, long bytesIfAlone) {
             long before = addAndGet.applyAsLong(bytes) - bytes;
-            if (!FairShare.admits(max, before, held, bytes)) {
+            if (!FairShare.admits(max, before, held + bytesIfAlone - bytes, bytes)) {
                 long unused = addAndGet.applyAsLong(-bytes);
                 return false;
             }
-            held += bytes;
+            held += bytesIfAlone;
             return true;
         }
 
-        /** Like {@link #tryCharge}, for a stream that ends with its first item. Such a stream also fits a full budget. */
+        /** Like {@link #tryCharge(long)}, for a stream that ends with its first item. Such a stream also fits a full budget. */
         public boolean tryOverdraw(long bytes) {
             held += bytes;
             boolean fits = addAndGet.applyAsLong(bytes) - OVERDRAFT_BYTES <= max;
@@ -88,7 +108,12 @@ public final class WatchBudget {
         }
 
         public void release(long bytes) {
-            held -= bytes;
+            release(bytes, bytes);
+        }
+
+        /** Releases a watch that was charged with {@link #tryCharge(long, long)}. */
+        public void release(long bytes, long bytesIfAlone) {
+            held -= bytesIfAlone;
             long unused = addAndGet.applyAsLong(-bytes);
         }
     }

@@ -5,7 +5,6 @@ import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.tree.Change;
-import io.fluxkeeper.core.tree.PathTrie;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.Acl;
@@ -13,9 +12,6 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,12 +25,6 @@ import org.jspecify.annotations.Nullable;
  * and never lag: an event is emitted in the step that changes the znode, before any reply that could reveal the change.
  */
 public final class ZooKeeperWatches {
-    /** The heap used by a watch, excluding its path: the key and its entries in both tables. */
-    private static final int WATCH_BYTES = 360;
-
-    /** The extra heap used by a recursive watch: up to two trie nodes. */
-    private static final int RECURSIVE_BYTES = 280;
-
     /** The kind of watch. */
     public enum WatchKind {
         /** A one-shot watch on the znode itself, which need not exist yet. */
@@ -74,54 +64,20 @@ public final class ZooKeeperWatches {
         void wouldHide(long connection, String path);
     }
 
-    /**
-     * Identifies a watch by kind and path. It is comparable so that {@code HashMap} stays fast even if a client chooses
-     * paths with equal hash codes.
-     */
-    private record Key(WatchKind subject, String path) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key other) {
-            return subject == other.subject ? path.compareTo(other.path) : subject.compareTo(other.subject);
-        }
-
-        /** 1 if ZooKeeper counts the watch as a data watch, otherwise 0. */
-        int dataCount() {
-            return subject == WatchKind.CHILDREN ? 0 : 1;
-        }
-
-        long heapBytes() {
-            long pathBytes = WatchBudget.bytesOf(path);
-            return WATCH_BYTES + pathBytes + (subject == WatchKind.RECURSIVE ? RECURSIVE_BYTES + pathBytes : 0);
-        }
-    }
-
-    /** The watches of one connection. */
-    private static final class ConnectionWatches {
-        final Set<Key> keys = new HashSet<>();
-        final WatchBudget.Account memory;
-        int dataWatches;
-
-        ConnectionWatches(WatchBudget.Account memory) {
-            this.memory = memory;
-        }
-    }
-
-    private final Map<Key, Set<Long>> byKey = new HashMap<>();
-
-    /** The connections that have recursive watches, indexed by path. The sets are shared with {@link #byKey}. */
-    private final PathTrie<Set<Long>> recursive = new PathTrie<>();
-
-    private final Map<Long, ConnectionWatches> byConnection = new HashMap<>();
+    private final ZooKeeperWatchTable table;
     private final Output output;
     private final ReadAuthorizer readers;
-    private final WatchBudget budget;
-    private int size;
-    private int dataKeys;
 
     public ZooKeeperWatches(Output output, ReadAuthorizer readers, WatchBudget budget) {
         this.output = output;
         this.readers = readers;
-        this.budget = budget;
+        this.table = new ZooKeeperWatchTable(budget);
+    }
+
+    /** How many one-time watches, each on another path of this length, one client can have in a budget of this size. */
+    public static long watchesIn(long budgetBytes, int pathLength) {
+        return FairShare.unreserved(budgetBytes)
+                / ZooKeeperWatchTable.bytesIfAlone(WatchKind.DATA, "/".repeat(pathLength));
     }
 
     /** How many one-time watches, each on another path of this length, one client can have in a budget of this size. */
@@ -130,103 +86,44 @@ public final class ZooKeeperWatches {
     }
 
     public int size() {
-        return size;
+        return table.size();
     }
 
     public ServerReply.Overview.WatchStats dataWatches() {
-        IntSummaryStatistics perConnection = byConnection.values().stream()
-                .mapToInt(owned -> owned.dataWatches)
-                .filter(count -> count > 0)
-                .summaryStatistics();
-        return new ServerReply.Overview.WatchStats(
-                (int) perConnection.getCount(), dataKeys, (int) perConnection.getSum());
+        return table.dataWatches();
     }
 
     /** The number of watches that the connection has. */
     public int sizeOf(long connection) {
-        return keysOf(connection).size();
+        return table.sizeOf(connection);
     }
 
     /** Lists up to {@code limit} of the connection's watches, in no particular order. */
     public List<WatchedPath> pathsOf(long connection, int limit) {
-        return keysOf(connection).stream()
-                .limit(limit)
-                .map(key -> new WatchedPath(key.path, key.subject.name()))
-                .toList();
-    }
-
-    private Set<Key> keysOf(long connection) {
-        ConnectionWatches owned = byConnection.get(connection);
-        return owned == null ? Set.of() : owned.keys;
+        return table.pathsOf(connection, limit);
     }
 
     /** Adds a watch. Returns false if the watch budget has no room for it. */
     public boolean add(long connection, WatchKind subject, String path) {
-        Key key = new Key(subject, path);
-        ConnectionWatches owned =
-                byConnection.computeIfAbsent(connection, c -> new ConnectionWatches(budget.newAccount()));
-        if (owned.keys.contains(key)) {
-            return true;
-        }
-        if (!owned.memory.tryCharge(key.heapBytes())) {
-            return false;
-        }
-        owned.keys.add(key);
-        owned.dataWatches += key.dataCount();
-        Set<Long> connections = byKey.computeIfAbsent(key, k -> new LinkedHashSet<>(2));
-        dataKeys += connections.isEmpty() ? key.dataCount() : 0;
-        connections.add(connection);
-        if (subject == WatchKind.RECURSIVE) {
-            recursive.put(path, connections);
-        }
-        size++;
-        return true;
+        return table.add(connection, subject, path);
     }
 
     /** Whether the connection has a watch of any of these kinds on the path. */
     public boolean has(long connection, Set<WatchKind> subjects, String path) {
-        Set<Key> keys = keysOf(connection);
-        return subjects.stream().anyMatch(subject -> keys.contains(new Key(subject, path)));
+        return subjects.stream().anyMatch(subject -> table.has(connection, subject, path));
     }
 
     /** Removes the connection's watches of these kinds on the path, and returns whether there were any. */
     public boolean remove(long connection, Set<WatchKind> subjects, String path) {
         boolean found = false;
         for (WatchKind subject : subjects) {
-            Key key = new Key(subject, path);
-            if (removeFromConnection(connection, key)) {
-                found = true;
-                removeFromIndex(key, connection);
-            }
+            found |= table.remove(connection, subject, path);
         }
         return found;
     }
 
     public void connectionClosed(long connection) {
-        for (Key key : List.copyOf(keysOf(connection))) {
-            removeFromConnection(connection, key);
-            removeFromIndex(key, connection);
-        }
-        byConnection.remove(connection);
-    }
-
-    /**
-     * Removes a watch from its connection and releases its memory.
-     *
-     * @return whether the watch existed
-     */
-    private boolean removeFromConnection(long connection, Key key) {
-        ConnectionWatches owned = byConnection.get(connection);
-        if (owned == null || !owned.keys.remove(key)) {
-            return false;
-        }
-        owned.memory.release(key.heapBytes());
-        owned.dataWatches -= key.dataCount();
-        size--;
-        if (owned.keys.isEmpty()) {
-            byConnection.remove(connection);
-        }
-        return true;
+        table.removeAll(connection);
     }
 
     /**
@@ -234,7 +131,7 @@ public final class ZooKeeperWatches {
      * contain the transaction.
      */
     public void applied(List<Change> changes, ZnodeTree tree, ChangeLog log) {
-        if (size == 0) {
+        if (table.size() == 0) {
             return;
         }
         for (Change change : changes) {
@@ -259,14 +156,15 @@ public final class ZooKeeperWatches {
                 }
                 case DELETED -> {
                     Set<Long> once = recipientsOf(change, tree, log); // a set, so that each watcher gets one event
-                    once.addAll(consume(new Key(WatchKind.CHILDREN, path)));
+                    table.trigger(WatchKind.CHILDREN, path, once);
                     fire(once, new WatchedEvent(WatchedEvent.Kind.DELETED, path, zxid), change.acl());
                 }
             }
             if (parent != null) {
                 String above = parent.value();
-                Set<Long> ofChildren = new LinkedHashSet<>(consume(new Key(WatchKind.CHILDREN, above)));
-                ofChildren.addAll(watchersOf(WatchKind.PERSISTENT, above));
+                Set<Long> ofChildren = new LinkedHashSet<>();
+                table.trigger(WatchKind.CHILDREN, above, ofChildren);
+                table.trigger(WatchKind.PERSISTENT, above, ofChildren);
                 fire(ofChildren, new WatchedEvent(WatchedEvent.Kind.CHILDREN_CHANGED, above, zxid), change.otherAcl());
             }
         }
@@ -275,19 +173,20 @@ public final class ZooKeeperWatches {
     /** Returns the connections to notify about a change to the znode itself, and removes their one-shot watches. */
     private Set<Long> recipientsOf(Change change, ZnodeTree tree, ChangeLog log) {
         String path = change.path().value();
-        Set<Long> watching = new LinkedHashSet<>(consume(new Key(WatchKind.DATA, path)));
-        watching.addAll(watchersOf(WatchKind.PERSISTENT, path));
-        if (recursive.isEmpty()) {
+        Set<Long> watching = new LinkedHashSet<>();
+        table.trigger(WatchKind.DATA, path, watching);
+        table.trigger(WatchKind.PERSISTENT, path, watching);
+        if (!table.hasRecursive()) {
             return watching;
         }
         if (!readers.hidesDescendants() && !Users.isWithin(path) || !PathAcls.exist(tree, log.acls())) {
-            recursive.forEachAlong(path, (connections, top) -> watching.addAll(connections));
+            table.forEachRecursive(path, (connection, top) -> watching.add(connection));
             return watching;
         }
         // A connection may have recursive watches on several ancestors. Keep only the deepest one, because the client
         // needs read access only from the watched znode downwards.
         Map<Long, Integer> deepestWatch = new LinkedHashMap<>();
-        recursive.forEachAlong(path, (connections, top) -> connections.forEach(each -> deepestWatch.put(each, top)));
+        table.forEachRecursive(path, deepestWatch::put);
         if (!deepestWatch.isEmpty()) {
             PathAcls acls = PathAcls.since(change, tree, log.acls());
             deepestWatch.forEach((connection, top) -> {
@@ -319,10 +218,6 @@ public final class ZooKeeperWatches {
         return true;
     }
 
-    private Set<Long> watchersOf(WatchKind subject, String path) {
-        return byKey.getOrDefault(new Key(subject, path), Set.of());
-    }
-
     /**
      * Notifies the clients that may read the znode. A client without read access gets no event, but its one-shot watch
      * is still used up, as in ZooKeeper.
@@ -331,29 +226,6 @@ public final class ZooKeeperWatches {
         for (long connection : connections) {
             if (acl == null || readers.mayRead(connection, event.path(), acl)) {
                 output.event(connection, event);
-            }
-        }
-    }
-
-    private Set<Long> consume(Key key) {
-        Set<Long> connections = byKey.remove(key);
-        if (connections == null) {
-            return Set.of();
-        }
-        dataKeys -= key.dataCount();
-        for (Long connection : connections) {
-            removeFromConnection(connection, key);
-        }
-        return connections;
-    }
-
-    private void removeFromIndex(Key key, long connection) {
-        Set<Long> watchers = byKey.get(key);
-        if (watchers != null && watchers.remove(connection) && watchers.isEmpty()) {
-            byKey.remove(key);
-            dataKeys -= key.dataCount();
-            if (key.subject == WatchKind.RECURSIVE) {
-                recursive.remove(key.path);
             }
         }
     }
