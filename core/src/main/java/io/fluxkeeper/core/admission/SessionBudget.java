@@ -2,6 +2,7 @@ package io.fluxkeeper.core.admission;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.state.StateMachine;
 import java.util.HashMap;
 import java.util.List;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * address from taking all session slots.
  */
 final class SessionBudget {
-    /** The heap per session, including its expiry timer, its attachment, and a small reply table. */
-    static final int SESSION_BYTES = 1_536;
-
     /**
      * Reserves the last 1/16 of the session slots: a client address that already holds half of all slots cannot use
      * them. A limit per connection is not enough, because sessions outlive their connections, so a client could
@@ -24,7 +22,11 @@ final class SessionBudget {
      */
     private static final int ADDRESS_RESERVE_DIVISOR = 16;
 
-    private final long fitInHeap;
+    private final MemoryBudgets budgets;
+
+    /** The size of the budget from which sessions borrow. */
+    private final long treeBytesMax;
+
     private final LongFunction<List<SessionId>> attachedOn;
 
     private final Map<Long, Integer> openingByConnection = new HashMap<>();
@@ -38,9 +40,16 @@ final class SessionBudget {
 
     private final Map<String, Integer> countByAddress = new HashMap<>();
 
-    SessionBudget(long bytes, LongFunction<List<SessionId>> attachedOn) {
-        this.fitInHeap = bytes / SESSION_BYTES;
+    /** @param treeBytesMax 0 for no limit, in which case the tree lends nothing */
+    SessionBudget(MemoryBudgets budgets, long treeBytesMax, LongFunction<List<SessionId>> attachedOn) {
+        this.budgets = budgets;
+        this.treeBytesMax = Math.min(treeBytesMax, budgets.tree());
         this.attachedOn = attachedOn;
+    }
+
+    /** The bytes that the sessions have borrowed from the tree's budget. */
+    long loan(StateMachine state) {
+        return budgets.sessionLoan(state.sessionCount() + opening, treeBytesMax, state.treeBytes());
     }
 
     /**
@@ -49,7 +58,7 @@ final class SessionBudget {
      */
     @Nullable String violation(Writer writer, StateMachine state) {
         int sessionsMax = state.settings().sessionsMax();
-        long capacity = Math.min(sessionsMax, fitInHeap);
+        long capacity = Math.min(sessionsMax, budgets.sessionsMax(treeBytesMax, state.treeBytes()));
         long used = (long) state.sessionCount() + opening;
         if (used < FairShare.unreserved(capacity) || state.sessionCount() >= sessionsMax) {
             return null;

@@ -56,7 +56,7 @@ public final class WriteAdmission {
     public WriteAdmission(Peer peer, long treeBytesMax, MemoryBudgets budgets) {
         this.peer = peer;
         this.tree = new TreeBudget(treeBytesMax, this::ephemeralsOf);
-        this.sessions = new SessionBudget(budgets.sessions(), peer::sessionsOf);
+        this.sessions = new SessionBudget(budgets, treeBytesMax, peer::sessionsOf);
         this.replies = new UnevictedReplies(budgets.unevictedReplies());
     }
 
@@ -97,7 +97,10 @@ public final class WriteAdmission {
                 && operations.size() == 1
                 && operations.get(0) instanceof Operation.SetData set
                 && TreeGrowth.dataBytes(set.target(), set.data(), valuesInJournal) <= ONE_SET.treeBytes()
-                && tree.fits(state.treeBytes(), 2 * (pending.treeBytes + ONE_SET.treeBytes()), peer.ensembleSize())) {
+                && tree.fits(
+                        state.treeBytes() + sessions.loan(state),
+                        2 * (pending.treeBytes + ONE_SET.treeBytes()),
+                        peer.ensembleSize())) {
             return ONE_SET;
         }
         int purged = PurgeBudget.costOf(operations);
@@ -144,7 +147,8 @@ public final class WriteAdmission {
     }
 
     private Verdict checkTree(Writer writer, boolean inSession, TreeGrowth growth, long replyBytes, int purged) {
-        long treeBytes = peer.state().treeBytes();
+        long loan = sessions.loan(peer.state());
+        long treeBytes = peer.state().treeBytes() + loan;
         TreeBudget.Decision decision =
                 tree.decide(writer, inSession, growth, treeBytes, pending.treeBytes, peer.ensembleSize());
         return switch (decision) {
@@ -159,7 +163,8 @@ public final class WriteAdmission {
                         purged);
             case RETRY -> RETRY;
             case FULL -> {
-                String message = TreeSizeLimit.message(treeBytes, tree.bytesMax());
+                String message = TreeSizeLimit.message(treeBytes, tree.bytesMax())
+                        + (loan == 0 ? "" : ". Sessions have borrowed " + loan + " of those bytes");
                 String path = PathLimits.shown(growth.parts().get(0).operation().target());
                 peer.limitReached(
                         "tree", message + " (rejected a write to " + path + " from " + writer.address() + ")");

@@ -34,6 +34,11 @@ public final class FairShare {
         return budget - budget / RESERVE_DIVISOR;
     }
 
+    /** The size of a budget whose {@link #unreserved} part is this large. */
+    static long withReserve(long unreserved) {
+        return unreserved + unreserved / (RESERVE_DIVISOR - 1);
+    }
+
     /** Returns the most that a client may hold and still use the reserved part of the budget. */
     public static long reserveEligibleMax(long budget) {
         return Math.max(1, budget / RESERVE_DIVISOR / RESERVE_CLIENTS);

@@ -56,6 +56,12 @@ public record MemoryBudgets(long heap) {
 
     private static final long TREE_RESERVE_MAX = 8 * MIB;
 
+    /** The heap per session, including its expiry timer, its attachment, and a small reply table. */
+    private static final int SESSION_BYTES = 1_536;
+
+    /** Sessions borrow twice what they need, because the {@link #treeCache} takes half of what the znodes leave. */
+    private static final int LOAN_PER_BYTE = 2;
+
     /**
      * The budgets for this JVM's heap. The heap size is read only once, because under the parallel collector
      * {@link Runtime#maxMemory} changes as the survivor spaces are resized.
@@ -150,6 +156,35 @@ public record MemoryBudgets(long heap) {
 
     public long sessions() {
         return Math.max(8 * MIB, heap / 32);
+    }
+
+    /**
+     * How many sessions fit. Sessions that exceed their own budget borrow what the znodes leave of the tree's, up to
+     * half of it. Both are replicated, so every peer lends the same amount.
+     *
+     * @param treeBytesMax the tree's size limit, at most {@link #tree}
+     * @param treeBytes the heap that the znodes take
+     */
+    public long sessionsMax(long treeBytesMax, long treeBytes) {
+        return (sessions() + lendable(treeBytesMax, treeBytes) / LOAN_PER_BYTE) / SESSION_BYTES;
+    }
+
+    /**
+     * The part of the tree's budget that the sessions have borrowed. It includes their reserve for light users, so that
+     * a growing tree cannot take that away. The parameters are those of {@link #sessionsMax}.
+     */
+    public long sessionLoan(int sessions, long treeBytesMax, long treeBytes) {
+        long missing = FairShare.withReserve((long) sessions * SESSION_BYTES) - sessions();
+        return missing <= 0 ? 0 : Math.min(lendable(treeBytesMax, treeBytes), LOAN_PER_BYTE * missing);
+    }
+
+    /** The {@link #sessionLoan(int, long, long) loan} from a tree with the default size limit. */
+    public long sessionLoan(int sessions, long treeBytes) {
+        return sessionLoan(sessions, tree(), treeBytes);
+    }
+
+    private static long lendable(long treeBytesMax, long treeBytes) {
+        return Math.max(0, Math.min(treeBytesMax / 2, treeBytesMax - treeBytes));
     }
 
     /**

@@ -19,10 +19,12 @@ public record LocalState(Zxid lastChange, Set<String> recentPaths, long freeByte
     public static final LocalState NONE = new LocalState(Zxid.ZERO, Set.of(), Long.MAX_VALUE);
 
     public static LocalState of(StateMachine own) {
+        MemoryBudgets budgets = MemoryBudgets.ofThisJvm();
+        long loan = budgets.sessionLoan(own.sessionCount(), own.treeBytes());
         return new LocalState(
                 own.changes().last(),
                 own.changes().recentPaths(),
-                MemoryBudgets.ofThisJvm().tree() - own.treeBytes() - own.tree().cacheBytes());
+                budgets.tree() - own.treeBytes() - loan - own.tree().cacheBytes());
     }
 
     public LocalState withFreeBytes(long bytes) {

@@ -371,7 +371,9 @@ public final class StateMachine {
 
     /** The maximum number of znode rows that one checkpoint may change; see {@link MemoryBudgets#checkpointRowsMax}. */
     public int checkpointRowsMax() {
-        return MemoryBudgets.ofThisJvm().checkpointRowsMax(tree.heapBytes(), tree.rowBytes());
+        MemoryBudgets budgets = MemoryBudgets.ofThisJvm();
+        long loan = budgets.sessionLoan(sessionCount(), tree.heapBytes());
+        return budgets.checkpointRowsMax(tree.heapBytes() + loan, tree.rowBytes());
     }
 
     /** The size of the dirty rows in bytes. */

@@ -43,6 +43,14 @@ class MemoryBudgetsTest {
     }
 
     @Test
+    void theSmallestHeapHoldsTenThousandSessionsUnlessTheZnodesNeedTheRoom() {
+        MemoryBudgets budgets = new MemoryBudgets(MemoryBudgets.HEAP_MIN);
+        assertThat(budgets.sessionsMax(budgets.tree(), budgets.tree() / 2)).isGreaterThan(10_000);
+        assertThat(budgets.sessionsMax(budgets.tree(), budgets.tree())).isEqualTo(5_461);
+        assertThat(budgets.sessionLoan(4_700, 0)).isZero();
+    }
+
+    @Test
     void theSuggestedHeapHoldsTheTree() {
         for (long tree = 28 << 20; tree < 8L << 30; tree += tree / 7) {
             assertThat(new MemoryBudgets(MemoryBudgets.heapFor(tree)).tree()).isBetween(tree, tree + 64);

@@ -338,7 +338,30 @@ class WriteAdmissionTest {
         }
 
         assertThat(peer.state().sessionCount() * 1_536L)
-                .isLessThan(MemoryBudgets.ofThisJvm().sessions());
+                .isLessThan(MemoryBudgets.ofThisJvm().sessions() + TREE_BYTES / 4);
+        assertThat(new Client().open()).isNull();
+    }
+
+    @Test
+    void sessionsBorrowFromTheTreeAndAFullTreeLeavesThemTheirReserve() {
+        Client greedy = new Client();
+        for (int round = 0; round < 3; round++) {
+            peer.drain(IntStream.range(0, 15_000)
+                            .mapToObj(i -> greedy.input("open", ReplicaHarness.open()))
+                            .toArray(ReplicaInput[]::new))
+                    .deliverAll()
+                    .forgetEffects();
+        }
+        assertThat(peer.state().sessionCount() * 1_536L)
+                .isGreaterThan(MemoryBudgets.ofThisJvm().sessions() / 8 * 7 + TREE_BYTES / 5);
+
+        Client writer = new Client().opened();
+        ErrorCode last = null;
+        for (int i = 0; last == null; i++) {
+            last = writer.write(create("/" + i + "a".repeat(2_000)));
+        }
+        assertThat(last).isEqualTo(ErrorCode.TREE_FULL);
+        assertThat(peer.state().treeBytes()).isLessThan(TREE_BYTES / 8 * 5);
         assertThat(new Client().open()).isNull();
     }
 
