@@ -175,7 +175,7 @@ class ReplicaTest {
     void waitingReadsAreLimited() {
         lead();
         ask(get("/", new ReadStamp(null, 0, Zxid.of(9, 9))));
-        String busy = "too many reads are waiting on this peer (1); try again later";
+        String busy = "too many reads are waiting on this peer (1); try again later (replica.waitingReadsMax)";
 
         assertRefused(ask(get("/", new ReadStamp(null, 0, Zxid.of(9, 9)))), ErrorCode.TOO_BUSY, busy);
         assertRefused(ask(new ClientRequest.Sync(ReadStamp.NONE)), ErrorCode.TOO_BUSY, busy);
@@ -188,7 +188,7 @@ class ReplicaTest {
         assertRefused(
                 ask(create("/b", null)),
                 ErrorCode.TOO_BUSY,
-                "too many writes are pending on this peer (1); nothing was applied, try again later");
+                "too many writes are pending on this peer (1); nothing was applied, try again later (replica.pendingWritesMax)");
     }
 
     @Test

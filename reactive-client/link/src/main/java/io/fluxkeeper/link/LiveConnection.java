@@ -47,6 +47,11 @@ public final class LiveConnection extends ForwardingConnection {
 
         /** Nothing was received for too long. The connection is closed next. */
         default void onTimeout(String why) {}
+
+        /** Whether this end has stopped reading. Silence then says nothing about the remote end. */
+        default boolean isReadingPaused() {
+            return false;
+        }
     }
 
     // Frame layout (RSocket protocol 1.0).
@@ -221,7 +226,8 @@ public final class LiveConnection extends ForwardingConnection {
     }
 
     private void tick(KeepAlive keepAlive) {
-        silentIntervals = receivedSinceTick ? 0 : silentIntervals + 1;
+        boolean paused = listener.isReadingPaused();
+        silentIntervals = receivedSinceTick || paused ? 0 : silentIntervals + 1;
         receivedSinceTick = false;
         if (silentIntervals >= keepAlive.silentIntervalsMax()) {
             listener.onTimeout(
@@ -229,7 +235,7 @@ public final class LiveConnection extends ForwardingConnection {
             dispose();
             return;
         }
-        if (silentIntervals > 0) {
+        if (silentIntervals > 0 || paused) {
             sendKeepAlive();
         }
         tickLater(keepAlive);

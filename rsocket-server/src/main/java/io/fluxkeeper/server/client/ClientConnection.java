@@ -150,7 +150,7 @@ final class ClientConnection implements RSocket, FrontConnection {
         if (!connection.isClosing()) {
             connection.listener.metrics().closedForUnsentBytes();
             String reason = "the client reads too slowly: this connection has " + unsentBytes
-                    + " unsent bytes, more than " + connection.listener.limits().unsentBytesMax();
+                    + " unsent bytes, more than " + connection.listener.limits().unsentBytesMax() + " (unsentBytesMax)";
             close(reason);
             connection.unsent.meter.evict(reason);
         }

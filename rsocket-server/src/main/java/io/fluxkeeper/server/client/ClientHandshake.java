@@ -20,6 +20,7 @@ import io.rsocket.metadata.WellKnownMimeType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,12 +60,15 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
 
     /** Called when a channel is accepted, before anything is read. */
     static void begin(Channel channel, ClientServices services) {
-        if (channel.remoteAddress() instanceof InetSocketAddress remote
-                && services.front().admission().beginHandshake(remote.getAddress())) {
-            channel.attr(KEY).set(new ClientHandshake(channel, remote.getAddress(), services));
-        } else {
-            closeBeforeSetup(channel, services);
+        if (channel.remoteAddress() instanceof InetSocketAddress remote) {
+            String refused = services.front().admission().beginHandshake(remote.getAddress());
+            if (refused == null) {
+                channel.attr(KEY).set(new ClientHandshake(channel, remote.getAddress(), services));
+                return;
+            }
+            services.front().limitLog().refusedConnection(remote, refused);
         }
+        closeBeforeSetup(channel, services);
     }
 
     private static void closeBeforeSetup(Channel channel, ClientServices services) {
@@ -84,14 +88,24 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
      * Starts the RSocket server on this connection.
      *
      * @param framingBytes the size of the transport's prefix before each frame
+     * @param readingPaused whether the connection waits for memory for a frame
      */
-    Mono<Void> serve(DuplexConnection transport, reactor.netty.Connection netty, int framingBytes) {
+    Mono<Void> serve(
+            DuplexConnection transport,
+            reactor.netty.Connection netty,
+            int framingBytes,
+            BooleanSupplier readingPaused) {
         UnsentBytes unsent = new UnsentBytes(
                 channel, framingBytes, services.limits(), services.front().unread(), this);
         netty.addHandlerLast("fluxkeeper.unsent", unsent);
         FrameGate gate = new FrameGate(transport, unsent, services.limits(), services.metrics());
         LiveConnection monitored =
-                LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});
+                LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {
+                    @Override
+                    public boolean isReadingPaused() {
+                        return readingPaused.getAsBoolean();
+                    }
+                });
         return RSocketServer.create((setup, requester) -> accept(setup, monitored.requested(), gate, unsent))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 // RSocket requires this limit to be at least the maximum frame size, which large responses need.
@@ -110,10 +124,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         ApiCodec.Format format = ApiCodec.Format.ofMimeType(setup.dataMimeType());
         String problem = validate(setup, keepAlive, format);
         if (problem == null) {
-            problem = ticket.enter(Admission.RSOCKET_CONNECTION_BYTES);
-        }
-        if (problem == null && channel.pipeline().get(SslHandler.class) != null) {
-            problem = ticket.chargeTls();
+            problem = admit();
         }
         if (problem != null || format == null) {
             ticket.leave();
@@ -134,6 +145,18 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         return credential == null ? Mono.just(accepted) : authenticate(accepted, credential);
     }
 
+    /** Charges the connection. Returns null on success, or the reason for the rejection. */
+    private @Nullable String admit() {
+        String refused = ticket.enter(Admission.RSOCKET_CONNECTION_BYTES);
+        if (refused == null && channel.pipeline().get(SslHandler.class) != null) {
+            refused = ticket.chargeTls();
+        }
+        if (refused != null) {
+            services.front().limitLog().refusedConnection(channel.remoteAddress(), refused);
+        }
+        return refused;
+    }
+
     /**
      * Authenticates the SETUP's credential. RSocket resumes reading only when the result completes, so later requests
      * run as the authenticated user.
@@ -144,6 +167,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
             if (why == null) {
                 accepted.success(client);
             } else {
+                services.front().limitLog().answered(why);
                 services.metrics().rejectedSetup();
                 accepted.error(new RejectedSetupException(why.message()));
             }

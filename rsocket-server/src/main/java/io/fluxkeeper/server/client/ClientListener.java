@@ -16,6 +16,7 @@ import io.rsocket.transport.netty.TcpDuplexConnection;
 import io.rsocket.transport.netty.WebsocketDuplexConnection;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -119,18 +120,19 @@ public final class ClientListener {
      */
     public Mono<Void> accept(Channel channel, DuplexConnection frames) {
         begin(channel);
-        return serve(frames, Connection.from(channel), 0);
+        return serve(frames, Connection.from(channel), 0, () -> false);
     }
 
     private Mono<DisposableServer> tcpServer(InetSocketAddress address) {
         return withBufferLimits(TcpServer.create())
                 .bindAddress(() -> address)
                 .runOn(loops)
-                .doOnChannelInit((observer, channel, remote) -> begin(channel))
+                .doOnChannelInit((observer, channel, remote) -> beginSocket(channel))
                 .doOnConnection(connection -> {
                     DuplexConnection transport = new TcpDuplexConnection("server", connection);
-                    connection.addHandlerLast(new FrameDecoder(unfinished(connection, transport)));
-                    serve(transport, connection, TCP_FRAMING_BYTES)
+                    PartialFrameBudget.FrameAccount unfinished = unfinished(connection, transport);
+                    connection.addHandlerLast(new FrameDecoder(unfinished));
+                    serve(transport, connection, TCP_FRAMING_BYTES, unfinished::isWaiting)
                             .then(Mono.<Void>never())
                             .subscribe(connection.disposeSubscriber());
                 })
@@ -145,7 +147,7 @@ public final class ClientListener {
         return withBufferLimits(HttpServer.create())
                 .bindAddress(() -> address)
                 .runOn(loops)
-                .doOnChannelInit((observer, channel, remote) -> begin(channel))
+                .doOnChannelInit((observer, channel, remote) -> beginSocket(channel))
                 .handle((request, response) -> {
                     if (!WebSocketUpgrade.isRequested(request)) {
                         return WebSocketUpgrade.require(response);
@@ -159,6 +161,11 @@ public final class ClientListener {
                 .cast(DisposableServer.class);
     }
 
+    private void beginSocket(Channel channel) {
+        TimeSlicedReads.install(channel);
+        begin(channel);
+    }
+
     private void begin(Channel channel) {
         ClientHandshake.begin(channel, services);
         services.front().tls().begin(channel, services.limits().setupTimeout());
@@ -166,16 +173,17 @@ public final class ClientListener {
 
     private Mono<Void> serveMessages(Connection connection) {
         DuplexConnection transport = new WebsocketDuplexConnection("server", connection);
-        MessageDecoder messages = new MessageDecoder(unfinished(connection, transport));
+        PartialFrameBudget.FrameAccount unfinished = unfinished(connection, transport);
+        MessageDecoder messages =
+                new MessageDecoder(unfinished, services.limits().requestBytesMax());
         connection.channel().pipeline().replace(WebSocketFrameDecoder.class, "fluxkeeper.messages", messages);
-        return serve(transport, connection, 0);
+        return serve(transport, connection, 0, unfinished::isWaiting);
     }
 
     private static <T extends ServerTransport<T, ?>> T withBufferLimits(T server) {
-        T sliced = server.childOption(TimeSlicedReads.OPTION, new TimeSlicedReads());
         return LoopResources.hasNativeSupport() && Epoll.isAvailable()
-                ? sliced.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, NOT_SENT_BYTES_MAX)
-                : sliced.childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
+                ? server.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, NOT_SENT_BYTES_MAX)
+                : server.childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
     }
 
     private PartialFrameBudget.FrameAccount unfinished(Connection connection, DuplexConnection transport) {
@@ -185,14 +193,15 @@ public final class ClientListener {
         });
     }
 
-    private static Mono<Void> serve(DuplexConnection transport, Connection connection, int framingBytes) {
+    private static Mono<Void> serve(
+            DuplexConnection transport, Connection connection, int framingBytes, BooleanSupplier readingPaused) {
         ClientHandshake handshake = ClientHandshake.of(connection.channel());
         // ClientHandshake has already rejected and closed this channel.
         if (handshake == null) {
             transport.dispose();
             return Mono.empty();
         }
-        return handshake.serve(transport, connection, framingBytes);
+        return handshake.serve(transport, connection, framingBytes, readingPaused);
     }
 
     /** The running listeners. */

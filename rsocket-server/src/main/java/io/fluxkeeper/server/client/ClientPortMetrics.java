@@ -5,12 +5,12 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.front.LimitLog;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.RecentTimes;
 import io.micrometer.core.instrument.Counter;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The meters of the client API, used by all event loops.
@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientPortMetrics {
     private final PeerMeters meters;
     private final RequestTimers requests;
+    private final LimitLog limits;
     private final Counter closedBeforeSetup;
     private final Counter rejectedSetups;
     private final Counter droppedFrames;
@@ -28,6 +29,7 @@ final class ClientPortMetrics {
     ClientPortMetrics(PeerMeters meters, FrontServices front, WatchBudget watchBudget) {
         this.meters = meters;
         this.requests = new RequestTimers(meters);
+        this.limits = front.limitLog();
         this.closedBeforeSetup =
                 counter("closed.before.setup", "Connections closed before SETUP, by a timeout or the handshake limit");
         this.rejectedSetups = counter("rejected.setups", "Connections whose SETUP was rejected with an error");
@@ -68,16 +70,17 @@ final class ClientPortMetrics {
     /** Records a stream, or a request that was rejected before it was decoded. */
     void answered(RouteTable.RouteEntry route, ServerReply answer, long startNanos) {
         requests.record(route.index(), RequestTimers.refusal(answer), System.nanoTime() - startNanos);
+        limits.answered(answer);
     }
 
     /**
-     * Records the duration of a request.
+     * Records a request that could not be decoded.
      *
      * @param route an index into {@link Routes#ALL}, or -1 if the route is unknown
-     * @param refused the error code, or null on success
      */
-    void request(int route, @Nullable ErrorCode refused, long nanos) {
-        requests.record(route < 0 ? RequestTimers.UNKNOWN : route, refused, nanos);
+    void refused(int route, ErrorCode code, String message, long nanos) {
+        requests.record(route < 0 ? RequestTimers.UNKNOWN : route, code, nanos);
+        limits.refusedRequest(code, message);
     }
 
     void closedBeforeSetup() {

@@ -69,7 +69,12 @@ final class ClientRequestProcessor {
                 : new RequestObservations(requestObservers.observations());
         this.audit = connection.trail == null ? null : new RequestAudit(connection.trail);
         this.outcomes = new RequestOutcomes<>(
-                client, listener.metrics().requests(), connection.load, requestObservers.slow(), audit);
+                client,
+                listener.metrics().requests(),
+                connection.load,
+                requestObservers.slow(),
+                listener.front().limitLog(),
+                audit);
     }
 
     /**
@@ -176,12 +181,13 @@ final class ClientRequestProcessor {
                     ErrorCode.TOO_BUSY,
                     "this connection has reached its limit of "
                             + listener.limits().requestsMax()
-                            + " unanswered requests; wait for responses before sending more");
+                            + " unanswered requests; wait for responses before sending more (requestsMax)");
         }
         if (connection.unsent.isFull() && !(pending.request instanceof ClientRequest.Heartbeat)) {
             return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
-                    "this connection has too many unread responses; read them before sending more requests");
+                    "this connection has too many unread responses; read them before sending more requests"
+                            + " (unsentBytesHigh)");
         }
         String noMemory = connection.ticket.chargeIdentities(connection.identities.known());
         if (noMemory != null) {
@@ -217,7 +223,7 @@ final class ClientRequestProcessor {
             return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
                     "too busy: this peer has " + listener.unanswered().counted()
-                            + " bytes of unanswered requests; try again later");
+                            + " bytes of unanswered requests; try again later (unansweredBytesMax)");
         }
         boolean opens = pending.request instanceof ClientRequest.OpenSession open && open.session() == null;
         byte[] password = opens ? listener.front().passwords().next() : NO_PASSWORD;

@@ -115,7 +115,11 @@ final class ConnectionServices {
     ServerReply.Refused refuse(
             RouteTable.@Nullable RouteEntry route, MalformedRequestException malformed, int bytes, long startNanos) {
         listener.metrics()
-                .request(route == null ? -1 : route.index(), malformed.code(), System.nanoTime() - startNanos);
+                .refused(
+                        route == null ? -1 : route.index(),
+                        malformed.code(),
+                        malformed.getMessage(),
+                        System.nanoTime() - startNanos);
         load.record(LoadRequest.UNDECODED, bytes, true, startNanos);
         return RequestRejectedException.reply(malformed.code(), malformed.getMessage());
     }

@@ -25,7 +25,15 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         super.channelRead(context, message);
-        unfinished.setBuffered(internalBuffer().capacity());
+        ByteBuf compacted = unfinished.compact(internalBuffer());
+        if (compacted != null) {
+            super.channelRead(context, compacted);
+        }
+        ByteBuf buffer = internalBuffer();
+        int length = buffer.readableBytes() < FrameLengthCodec.FRAME_LENGTH_SIZE
+                ? 0
+                : FrameLengthCodec.FRAME_LENGTH_SIZE + buffer.getUnsignedMedium(buffer.readerIndex());
+        unfinished.setBuffered(buffer.capacity(), length, buffer.readableBytes());
     }
 
     @Override
@@ -43,6 +51,6 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) {
-        unfinished.setBuffered(0);
+        unfinished.setBuffered(0, 0, 0);
     }
 }

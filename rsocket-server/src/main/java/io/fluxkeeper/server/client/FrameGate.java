@@ -260,7 +260,7 @@ final class FrameGate extends ForwardingConnection {
     }
 
     private boolean refuse(int streamId, ErrorCode code, String message) {
-        metrics.request(-1, code, 0);
+        metrics.refused(-1, code, message, 0);
         sendFrame(
                 streamId,
                 ErrorFrameCodec.encode(

@@ -28,18 +28,30 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     /** The received part of a fragmented message, or null. */
     private @Nullable ByteBuf partial;
 
-    MessageDecoder(PartialFrameBudget.FrameAccount unfinished) {
+    /** A message does not announce its length, so a large one counts as having at least this many bytes. */
+    private final int requestBytesMax;
+
+    MessageDecoder(PartialFrameBudget.FrameAccount unfinished, int requestBytesMax) {
         super(true, true, FrameGate.FRAME_BYTES_MAX);
         this.unfinished = unfinished;
+        this.requestBytesMax = requestBytesMax;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         super.channelRead(context, message);
+        ByteBuf compacted = unfinished.compact(internalBuffer());
+        if (compacted != null) {
+            super.channelRead(context, compacted);
+        }
         if (unfinished.isClosed()) {
             dropPartial();
         }
-        unfinished.setBuffered(internalBuffer().capacity() + (partial == null ? 0L : partial.capacity()));
+        int received = internalBuffer().readableBytes() + (partial == null ? 0 : partial.readableBytes());
+        unfinished.setBuffered(
+                internalBuffer().capacity() + (partial == null ? 0L : partial.capacity()),
+                received <= PartialFrameBudget.SMALL_FRAME_BYTES ? 0 : Math.max(received + 1, requestBytesMax),
+                received);
     }
 
     @Override
@@ -114,6 +126,6 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     protected void handlerRemoved0(ChannelHandlerContext context) throws Exception {
         super.handlerRemoved0(context);
         dropPartial();
-        unfinished.setBuffered(0);
+        unfinished.setBuffered(0, 0, 0);
     }
 }

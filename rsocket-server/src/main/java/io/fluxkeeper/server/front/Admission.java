@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.znode.Identity;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -50,6 +51,12 @@ public final class Admission {
     private final Usage total = new Usage();
     private final Map<InetAddress, Usage> byAddress = new HashMap<>();
 
+    /** The part of the watch budget that connections have borrowed. */
+    private WatchBudget.@Nullable Account loan;
+
+    private long loanBytes;
+    private long loanBytesMax;
+
     public Admission(ClientLimits limits, FileLimit files) {
         this(limits, files, limits.connectionBytesMax());
     }
@@ -61,17 +68,31 @@ public final class Admission {
     }
 
     /**
-     * Counts a new handshake. Returns false, and counts nothing, if a limit is reached. The reason for a rejection can
-     * be sent only after the handshake, so an address that is at a limit on connections still gets one at a time.
+     * Lets the connections of ZooKeeper clients that exceed their own budget borrow from the watch budget, since the
+     * watches of those clients need little of it. Call before the first connection.
      */
-    public synchronized boolean beginHandshake(InetAddress address) {
+    public synchronized void borrowFrom(WatchBudget watches) {
+        loan = watches.newAccount();
+        loanBytesMax = WatchBudget.loanMax(watches.max());
+    }
+
+    /**
+     * Counts a new handshake. The reason for a rejection can be sent only after the handshake, so an address that is at
+     * a limit on connections still gets one at a time.
+     *
+     * @return null on success, or the reason for the rejection, in which case nothing is counted
+     */
+    public synchronized @Nullable String beginHandshake(InetAddress address) {
         Usage own = usageOf(address);
-        boolean admitted = FairShare.admits(limits.handshakesMax(), total.handshakes, own.handshakes, 1)
-                && (checkSockets(own) == null || own.handshakes == 0 && total.sockets() < files.socketsMax());
-        if (admitted) {
+        if (!FairShare.admits(limits.handshakesMax(), total.handshakes, own.handshakes, 1)) {
+            return total.handshakes + " connections have not completed their SETUP (handshakesMax); make clients"
+                    + " connect more slowly, or to other peers";
+        }
+        String refused = own.handshakes == 0 && total.sockets() < files.socketsMax() ? null : checkSockets(own);
+        if (refused == null) {
             add(address, 1, 0, 0);
         }
-        return admitted;
+        return refused;
     }
 
     public synchronized void endHandshake(InetAddress address) {
@@ -98,14 +119,15 @@ public final class Admission {
 
     /** The memory currently charged to connections. */
     public synchronized long bytes() {
-        return total.bytes;
+        return total.bytes + loanBytes;
     }
 
     /** Returns why the address may not open another socket; null if it may. */
     private @Nullable String checkSockets(Usage own) {
         int perAddressMax = limits.connectionsPerAddressMax();
         if (perAddressMax > 0 && own.sockets() >= perAddressMax) {
-            return "the client's IP address has reached its limit of " + perAddressMax + " connections to this peer";
+            return "the client's IP address has reached its limit of " + perAddressMax + " connections to this peer;"
+                    + " share connections, or raise limits.connectionsPerAddressMax";
         }
         if (!FairShare.admits(files.socketsMax(), total.sockets(), own.sockets(), 1)) {
             return "this peer has " + total.sockets() + " client connections, and its limit of " + files.max()
@@ -132,26 +154,41 @@ public final class Admission {
     }
 
     /**
-     * Charges connections and memory to the address, if the limits allow.
+     * Charges connections and memory to the ticket and its address, if the limits allow.
      *
      * @return null on success, or the reason for the rejection, in which case nothing is charged
      */
-    private synchronized @Nullable String tryCharge(InetAddress address, int connections, long bytes) {
-        Usage own = usageOf(address);
+    private synchronized @Nullable String tryCharge(Ticket ticket, int connections, long bytes) {
+        Usage own = usageOf(ticket.address);
         int max = limits.connectionsMax();
         if (max > 0 && total.connections + connections > max) {
-            return "this peer has reached its limit of " + max + " connections; try another peer";
+            return "this peer has reached its limit of " + max + " connections; try another peer, or raise"
+                    + " limits.connectionsMax";
         }
         String noSocket = connections == 0 ? null : checkSockets(own);
         if (noSocket != null) {
             return noSocket;
         }
-        if (!FairShare.admits(bytesMax, total.bytes, own.bytes, bytes)) {
-            return "the memory for connections is used up (" + total.connections + " connections use " + total.bytes
-                    + " of " + bytesMax + " bytes); try another peer, or give this peer a larger heap";
+        if (FairShare.admits(bytesMax, total.bytes, own.bytes, bytes)) {
+            add(ticket.address, 0, connections, bytes);
+            ticket.bytes += bytes;
+        } else if (ticket.mayBorrow && loan != null && loanBytes + bytes <= loanBytesMax && loan.tryCharge(bytes)) {
+            add(ticket.address, 0, connections, 0);
+            loanBytes += bytes;
+            ticket.borrowedBytes += bytes;
+        } else {
+            return "the memory for connections is used up (" + total.connections + " connections use " + bytes()
+                    + " of " + (bytesMax + loanBytes) + " bytes); try another peer, or give this peer a larger heap";
         }
-        add(address, 0, connections, bytes);
         return null;
+    }
+
+    private synchronized void release(Ticket ticket) {
+        add(ticket.address, 0, -1, -ticket.bytes);
+        if (loan != null) {
+            loan.release(ticket.borrowedBytes);
+            loanBytes -= ticket.borrowedBytes;
+        }
     }
 
     /**
@@ -161,7 +198,9 @@ public final class Admission {
     public final class Ticket {
         private final InetAddress address;
         private boolean entered;
+        private boolean mayBorrow;
         private long bytes;
+        private long borrowedBytes;
         private List<Identity> measured = List.of();
         private int identityBytes;
         private int chargedIdentityBytes = INCLUDED_IDENTITY_BYTES;
@@ -171,12 +210,14 @@ public final class Admission {
         }
 
         public @Nullable String enter(int connectionBytes) {
-            String refused = tryCharge(address, 1, connectionBytes);
-            if (refused == null) {
-                entered = true;
-                bytes = connectionBytes;
-            }
+            String refused = tryCharge(this, 1, connectionBytes);
+            entered = refused == null;
             return refused;
+        }
+
+        public @Nullable String enterAsZooKeeperClient() {
+            mayBorrow = true;
+            return enter(ZOOKEEPER_CONNECTION_BYTES);
         }
 
         public @Nullable String chargeTls() {
@@ -216,15 +257,13 @@ public final class Admission {
             if (!entered) {
                 return null; // already closed
             }
-            String refused = tryCharge(address, 0, more);
-            bytes += refused == null ? more : 0;
-            return refused;
+            return tryCharge(this, 0, more);
         }
 
         public void leave() {
             if (entered) {
                 entered = false;
-                add(address, 0, -1, -bytes);
+                release(this);
             }
         }
     }

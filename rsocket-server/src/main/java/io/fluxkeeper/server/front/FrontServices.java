@@ -25,7 +25,8 @@ public record FrontServices(
         AccessSettings access,
         Authenticator users,
         RequestObservers requestObservers,
-        LoadMonitor load) {
+        LoadMonitor load,
+        LimitLog limitLog) {
     /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
         return of(
@@ -62,6 +63,7 @@ public record FrontServices(
                 access,
                 new Authenticator(mailbox, port, access.plain()),
                 requestObservers,
-                new LoadMonitor());
+                new LoadMonitor(),
+                new LimitLog());
     }
 }

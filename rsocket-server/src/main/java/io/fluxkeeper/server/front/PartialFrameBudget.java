@@ -1,23 +1,64 @@
 package io.fluxkeeper.server.front;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundInvoker;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory used by the partly received frames of all connections. When memory runs out, the connection with
- * the oldest incomplete frame is closed, so clients that never finish their frames cannot harm other clients. Making
- * connections wait for memory instead could deadlock: incomplete frames could hold all the memory, and each would need
- * more to complete. Used by all event loops.
+ * Limits the memory used by the partly received frames of all connections. Used by all event loops.
+ *
+ * <p>Frames are read freely into the first quarter of the budget, so a length that is merely announced costs nothing.
+ * Beyond that, memory is scarce: a large frame is read on only when its whole length is reserved in the second quarter.
+ * A reserved frame needs no more memory to complete, so waiting cannot deadlock. While frames wait, senders that stall
+ * are closed. The remaining half holds small frames and the first bytes of the waiting ones. If that overflows too, the
+ * connection with the oldest unreserved frame is closed.
  */
 public final class PartialFrameBudget {
+    /** A frame of at most this size never waits. */
+    public static final int SMALL_FRAME_BYTES = 8 << 10;
+
+    /** The size of a read without a reservation while memory is scarce. A waiting connection holds that much. */
+    private static final int SCARCE_READ_BYTES = 2 << 10;
+
+    /** How often a large frame's progress is sampled. Counting samples keeps a pause of this process from counting. */
+    static final long SAMPLE_MILLIS = 250;
+
+    /** A sender has stalled if it takes this many samples for one of its frame's {@link #PROGRESS_STEPS}. */
+    static final int STALL_SAMPLES = 8;
+
+    /** Progress is measured in fractions of the frame, so that a trickle cannot hold a reservation for long. */
+    private static final int PROGRESS_STEPS = 8;
+
+    private static final String REMEDY =
+            " (unfinishedBytesMax). Check the client and its network, or give this peer a larger heap";
+
+    /** The reading side of a connection. */
+    public interface Input {
+        /** Stops or resumes reading. It may be called again with the same value. */
+        void setPaused(boolean paused);
+
+        /** Whether the peer is not reading or not consuming the frame, for a reason that the client cannot help. */
+        boolean isHeldByPeer();
+    }
+
     private final long max;
-    private final AtomicLong bytes = new AtomicLong();
+    private final FrameReservations reservations;
+    private final LimitLog log = new LimitLog();
+
+    /** The buffered bytes that no reservation covers. */
+    private final AtomicLong unreserved = new AtomicLong();
+
     private final AtomicLong lastFrameNumber = new AtomicLong();
 
     /** The connections with incomplete frames, oldest first. */
@@ -25,20 +66,26 @@ public final class PartialFrameBudget {
 
     public PartialFrameBudget(long max) {
         this.max = max;
+        this.reservations = new FrameReservations(Math.max(1, max / 4));
     }
 
-    /** The total bytes buffered for the incomplete frames of all connections. */
+    /** The total bytes buffered or reserved for the incomplete frames of all connections. */
     public long counted() {
-        return bytes.get();
+        return unreserved.get() + reservations.granted();
+    }
+
+    private boolean isScarceWith(long moreBytes) {
+        return unreserved.get() + moreBytes > max / 4;
     }
 
     private void evictUntilWithinLimit() {
-        while (bytes.get() > max) {
-            Map.Entry<Long, FrameAccount> oldest = unfinished.pollFirstEntry();
-            if (oldest == null) {
-                return;
+        Iterator<Map.Entry<Long, FrameAccount>> oldestFirst =
+                unfinished.entrySet().iterator();
+        while (counted() > max && oldestFirst.hasNext()) {
+            Map.Entry<Long, FrameAccount> oldest = oldestFirst.next();
+            if (oldest.getValue().held > 0 && unfinished.remove(oldest.getKey()) != null) {
+                oldest.getValue().requestEviction(oldest.getKey());
             }
-            oldest.getValue().requestEviction(oldest.getKey());
         }
     }
 
@@ -49,16 +96,23 @@ public final class PartialFrameBudget {
     public final class FrameAccount {
         private final Channel channel;
         private final Consumer<String> close;
+        private Input input;
 
-        /**
-         * The bytes buffered for the incomplete frame. Written on the event loop, and read by other loops that need to
-         * free memory.
-         */
+        /** This connection's part of {@link #unreserved}. Also read by other loops that need to free memory. */
         private volatile long held;
+
+        private long bufferBytes;
+        private int frameBytes;
+        private int receivedBytes;
 
         /** The sequence number of the incomplete frame, or 0 if there is none. */
         private long frame;
 
+        private FrameReservations.@Nullable Reservation reservation;
+        private boolean paused;
+        private boolean sampling;
+        private int receivedAtLastProgress;
+        private int samplesWithoutProgress;
         private boolean closed;
 
         /**
@@ -69,25 +123,140 @@ public final class PartialFrameBudget {
         public FrameAccount(Channel channel, Consumer<String> close) {
             this.channel = channel;
             this.close = close;
+            this.input = new ReadPause(channel);
+            if (channel.config().getRecvByteBufAllocator() instanceof TimeSlicedReads reads) {
+                reads.limitBy(this::readBytesMax);
+            }
+        }
+
+        /** Sets the input of a connection that also pauses reading for other reasons. */
+        public void readBy(Input own) {
+            input = own;
         }
 
         /**
-         * Updates this connection's usage, and evicts connections if the budget is exceeded.
+         * Moves the buffer's content to a smaller one if memory is scarce, because the start of a frame may lie in the
+         * large buffer of the previous frame.
          *
-         * @param now the bytes buffered for an incomplete frame, or 0 if there is none
+         * @return the new buffer, which the decoder must read as its next input; or null if nothing was moved
          */
-        public void setBuffered(long now) {
-            long before = held;
-            held = now;
-            bytes.addAndGet(now - before);
-            if (now == 0) {
+        public @Nullable ByteBuf compact(ByteBuf buffer) {
+            int bytes = buffer.readableBytes();
+            boolean wasteful = bytes > 0 && buffer.capacity() > 2L * bytes + SCARCE_READ_BYTES;
+            return wasteful && grantedBytes() == 0 && isScarceWith(buffer.capacity() - held)
+                    ? channel.alloc().buffer(bytes).writeBytes(buffer)
+                    : null;
+        }
+
+        /**
+         * Updates this connection's usage after a read, and pauses reading if the frame has to wait.
+         *
+         * @param buffer the memory that holds the incomplete frame, or 0 if there is none
+         * @param length the size of the whole frame, or 0 if it is not known yet
+         * @param received the bytes that have arrived
+         */
+        public void setBuffered(long buffer, int length, int received) {
+            if (buffer == 0 && bufferBytes == 0) {
+                return;
+            }
+            bufferBytes = buffer;
+            frameBytes = length;
+            receivedBytes = received;
+            if (buffer == 0) {
                 finished();
             } else if (frame == 0) {
                 frame = lastFrameNumber.incrementAndGet();
                 unfinished.put(frame, this);
             }
-            if (now > before) {
-                PartialFrameBudget.this.evictUntilWithinLimit();
+            if (isLarge()) {
+                sampleLater();
+                if (reservation == null && received < length && isScarceWith(buffer - held)) {
+                    int capacity = channel.alloc().calculateNewCapacity(length + SCARCE_READ_BYTES, Integer.MAX_VALUE);
+                    reservation = reservations.request(frame, capacity, this::onGranted);
+                }
+            }
+            settle();
+        }
+
+        private boolean isLarge() {
+            return frame != 0 && frameBytes > SMALL_FRAME_BYTES && !closed;
+        }
+
+        private long grantedBytes() {
+            return reservation == null ? 0 : reservation.grantedBytes();
+        }
+
+        private int readBytesMax() {
+            if (grantedBytes() > 0) {
+                return Math.max(SCARCE_READ_BYTES, frameBytes - receivedBytes);
+            }
+            return isScarceWith(0) ? SCARCE_READ_BYTES : Integer.MAX_VALUE;
+        }
+
+        /** Charges the bytes that the reservation does not cover, and pauses reading as long as it is pending. */
+        private void settle() {
+            long granted = grantedBytes();
+            long now = Math.max(0, bufferBytes - granted);
+            if (now != held) {
+                unreserved.addAndGet(now - held);
+                held = now;
+            }
+            setPaused(reservation != null && granted == 0);
+            if (counted() > max) {
+                evictUntilWithinLimit();
+            }
+        }
+
+        private void setPaused(boolean wanted) {
+            if (wanted || paused) {
+                paused = wanted;
+                input.setPaused(wanted);
+            }
+        }
+
+        /** May be called from another connection's event loop. */
+        private void onGranted() {
+            try {
+                channel.eventLoop().execute(this::settle);
+            } catch (RejectedExecutionException stopped) {
+                // The peer is stopping, and the connection is closed already.
+            }
+        }
+
+        private void sampleLater() {
+            if (!sampling) {
+                sampling = true;
+                Future<?> unused = channel.eventLoop().schedule(this::sample, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void sample() {
+            sampling = false;
+            if (!isLarge()) {
+                return;
+            }
+            sampleLater();
+            if (paused) {
+                if (grantedBytes() == 0 && !isScarceWith(0)) {
+                    releaseReservation();
+                }
+            } else if (receivedBytes - receivedAtLastProgress >= frameBytes / PROGRESS_STEPS) {
+                receivedAtLastProgress = receivedBytes;
+                samplesWithoutProgress = 0;
+            } else if (!input.isHeldByPeer()
+                    && ++samplesWithoutProgress >= STALL_SAMPLES
+                    && reservations.hasWaiters()) {
+                evict(
+                        frame,
+                        "the client has stalled in a large frame while others wait for memory for incomplete frames");
+            }
+        }
+
+        private void releaseReservation() {
+            if (reservation != null) {
+                reservations.release(reservation);
+                reservation = null;
+                setPaused(false);
             }
         }
 
@@ -96,7 +265,15 @@ public final class PartialFrameBudget {
             if (frame != 0) {
                 unfinished.remove(frame);
                 frame = 0;
+                receivedAtLastProgress = 0;
+                samplesWithoutProgress = 0;
+                releaseReservation();
             }
+        }
+
+        /** Whether reading is paused until there is memory for the frame. */
+        public boolean isWaiting() {
+            return paused;
         }
 
         /** Closes the connection. Further input is discarded. */
@@ -119,23 +296,25 @@ public final class PartialFrameBudget {
 
         /** Evicts this connection to free memory. May be called from another connection's event loop. */
         private void requestEviction(long frameNumber) {
+            String why = "this peer is out of memory for incomplete frames, and this connection's frame is the oldest";
             if (channel.eventLoop().inEventLoop()) {
-                evict(frameNumber);
+                evict(frameNumber, why);
                 return;
             }
             long leaving = held;
             // Count the memory as freed now, so that no other connection is evicted while this task is queued.
-            bytes.addAndGet(-leaving);
+            unreserved.addAndGet(-leaving);
             channel.eventLoop().execute(() -> {
-                evict(frameNumber);
-                bytes.addAndGet(leaving);
+                evict(frameNumber, why);
+                unreserved.addAndGet(leaving);
             });
         }
 
-        private void evict(long frameNumber) {
+        /** Closes the connection if the same frame is still incomplete. */
+        private void evict(long frameNumber, String why) {
             if (frame == frameNumber) {
-                // Close the connection only if the same frame is still incomplete.
-                close("this peer is out of memory for incomplete frames, and this connection's frame is the oldest");
+                log.closedConnection(channel.remoteAddress(), why + REMEDY);
+                close(why);
                 runDecoder(); // lets the decoder discard its buffer
             }
         }

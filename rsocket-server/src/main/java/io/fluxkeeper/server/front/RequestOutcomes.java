@@ -9,7 +9,8 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one connection's finished requests to the metrics, the load sample, the slow request log and the audit log. Confined to the connection's event loop.
+ * Reports one connection's finished requests to the metrics, the load sample, and the logs of limits, slow
+ * requests and audits. Confined to the connection's event loop.
  *
  * @param <R> the protocol's pending request
  */
@@ -18,6 +19,7 @@ public record RequestOutcomes<R extends LoadRequest>(
         RequestTimers timers,
         LoadRecorder load,
         SlowRequests slow,
+        LimitLog limits,
         @Nullable ConnectionAudit<R> audit) {
     /**
      * Reports a request and its reply.
@@ -34,6 +36,7 @@ public record RequestOutcomes<R extends LoadRequest>(
             long startNanos,
             long tookNanos) {
         timers.record(route, RequestTimers.refusal(reply), tookNanos);
+        limits.answered(reply);
         load.answered(request, bytes, reply, startNanos + tookNanos);
         if (slow.isSlow(tookNanos)) {
             slow.log(

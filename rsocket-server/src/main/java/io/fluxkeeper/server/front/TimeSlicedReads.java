@@ -3,11 +3,12 @@ package io.fluxkeeper.server.front;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,9 +17,6 @@ import java.util.function.LongSupplier;
  * measures how long the previous read took per byte, and sizes the next read to fit in one time slice.
  */
 public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
-    @SuppressWarnings("deprecation") // Netty 4.1, used by Spring Boot 3, has only the deprecated name
-    public static final ChannelOption<RecvByteBufAllocator> OPTION = ChannelOption.RCVBUF_ALLOCATOR;
-
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     static final int READ_BYTES_MIN = 512;
 
@@ -27,13 +25,21 @@ public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
 
     private final LongSupplier nanoTime;
 
-    public TimeSlicedReads() {
-        this(System::nanoTime);
+    private IntSupplier readBytesMax = () -> Integer.MAX_VALUE;
+
+    /** Applies to a new connection, before anything is read. */
+    public static void install(Channel channel) {
+        channel.config().setRecvByteBufAllocator(new TimeSlicedReads(System::nanoTime));
     }
 
     TimeSlicedReads(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         maxMessagesPerRead(READS_PER_TURN_MAX);
+    }
+
+    /** Also limits each read to what the connection has memory for. */
+    void limitBy(IntSupplier bytes) {
+        readBytesMax = bytes;
     }
 
     @Override
@@ -61,7 +67,7 @@ public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public int guess() {
-            return Math.min(super.guess(), affordableBytes);
+            return Math.min(super.guess(), Math.min(affordableBytes, readBytesMax.getAsInt()));
         }
 
         @Override

@@ -114,7 +114,8 @@ public final class UnreadResponses {
         }
 
         void evicted(String reason) {
-            log.log("Closing the connection of " + client + ": " + reason);
+            log.log("Closing the connection of " + client + ": " + reason
+                    + ". The client must read its responses faster, or request less at a time");
             evictions.incrementAndGet();
             close();
         }

@@ -491,9 +491,11 @@ public final class PeerAssembly implements PeerComponents {
                 config.access(),
                 tls,
                 host.requestObservers());
+        WatchBudget watches = Objects.requireNonNull(watchBudget, "the replica must be opened first");
+        front.admission().borrowFrom(watches);
         ClientListener listener = new ClientListener(
                 front,
-                Objects.requireNonNull(watchBudget, "the replica must be opened first"),
+                watches,
                 host.meters(),
                 loops,
                 (peer, request) -> peer.equals(config.id()) ? answerRelayed(request) : others.send(peer, request));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * start with a four-letter word instead, which is passed on as a string. A complete frame stays in this decoder's
  * buffer until the {@link Gate} admits it. Until then, its memory is charged to the budget for partial frames.
  */
-final class FrameReader extends ByteToMessageDecoder {
+final class FrameReader extends ByteToMessageDecoder implements PartialFrameBudget.Input {
 
     private static final int LENGTH_BYTES = 4;
 
@@ -32,6 +32,11 @@ final class FrameReader extends ByteToMessageDecoder {
 
         /** Called when the client has closed its side and all of its frames have been passed on. */
         void onEndOfInput();
+
+        /** Whether the client has left responses unread, which may be why its frames are not admitted. */
+        default boolean hasUnreadResponses() {
+            return false;
+        }
     }
 
     private final int bytesMax;
@@ -48,8 +53,8 @@ final class FrameReader extends ByteToMessageDecoder {
     /** Whether the client has closed its side and all input has been read. */
     private boolean inputShutdown;
 
-    /** The buffer size in bytes that was last charged to the budget for partial frames. */
-    private int chargedBytes;
+    /** Whether the connection wants more input. Reading also pauses while a frame waits for memory. */
+    private boolean inputWanted = true;
 
     FrameReader(int bytesMax, Gate gate, PartialFrameBudget.FrameAccount unfinished) {
         this.bytesMax = bytesMax;
@@ -64,6 +69,7 @@ final class FrameReader extends ByteToMessageDecoder {
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
         added.pipeline().addFirst(socket);
+        unfinished.readBy(this);
     }
 
     @Override
@@ -72,18 +78,22 @@ final class FrameReader extends ByteToMessageDecoder {
         frameWaiting = false;
         try {
             super.channelRead(ctx, message);
+            ByteBuf compacted = unfinished.compact(internalBuffer());
+            if (compacted != null) {
+                frameWaiting = false;
+                super.channelRead(ctx, compacted);
+            }
         } finally {
             reading = false;
-            reportBuffered(internalBuffer().capacity());
+            reportBuffered(internalBuffer());
         }
         reportEndOfInput();
     }
 
-    private void reportBuffered(int bytes) {
-        if (bytes != chargedBytes) {
-            chargedBytes = bytes;
-            unfinished.setBuffered(bytes);
-        }
+    private void reportBuffered(ByteBuf buffer) {
+        int announced = buffer.readableBytes() < LENGTH_BYTES ? -1 : buffer.getInt(buffer.readerIndex());
+        int length = announced < 0 || announced > bytesMax ? 0 : LENGTH_BYTES + announced;
+        unfinished.setBuffered(buffer.capacity(), length, buffer.readableBytes());
     }
 
     private void reportEndOfInput() {
@@ -94,10 +104,21 @@ final class FrameReader extends ByteToMessageDecoder {
 
     /** Pauses or resumes reading from the socket. */
     void autoRead(boolean wanted) {
+        inputWanted = wanted;
+        setPaused(unfinished.isWaiting());
+    }
+
+    @Override
+    public void setPaused(boolean paused) {
         ChannelHandlerContext ctx = context;
         if (ctx != null) {
-            socket.setAutoRead(ctx.channel(), wanted);
+            socket.setAutoRead(ctx.channel(), inputWanted && !paused);
         }
+    }
+
+    @Override
+    public boolean isHeldByPeer() {
+        return (frameWaiting || !inputWanted) && !gate.hasUnreadResponses();
     }
 
     /** Asks the {@link Gate} again whether the waiting frame may be passed on. */
@@ -168,6 +189,6 @@ final class FrameReader extends ByteToMessageDecoder {
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
-        reportBuffered(0);
+        unfinished.setBuffered(0, 0, 0);
     }
 }

@@ -166,6 +166,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 services.timers(),
                 load,
                 services.front().requestObservers().slow(),
+                services.front().limitLog(),
                 audit);
         this.deadline = channel.eventLoop()
                 .schedule(
@@ -302,7 +303,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         identities.addCertificateSubject(PortTls.subject(channel));
         String noMemory = channel.pipeline().get(SslHandler.class) == null ? null : ticket.chargeTls();
         if (noMemory != null) {
-            abort(noMemory);
+            abortAtLimit(noMemory);
             return;
         }
         frame.readInt(); // the protocol version, always 0
@@ -340,7 +341,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                         sendToReplica(pending, accepted ? new FifoRequest.Pass() : pending.request());
                     }
                 },
-                () -> close("too many clients are authenticating"));
+                () -> {
+                    String why = "too many clients are authenticating; spread them over more peers";
+                    services.front().limitLog().closedConnection(channel.remoteAddress(), why);
+                    close(why);
+                });
     }
 
     private void beginAuthentication() {
@@ -371,6 +376,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             if (why == null || why.code() == ErrorCode.NO_AUTH) {
                 sendToReplica(pending, why == null ? new FifoRequest.Pass() : pending.request());
             } else {
+                services.front().limitLog().answered(why);
                 close(why.message()); // the check could not be done here; the client can try another peer
             }
         });
@@ -467,6 +473,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return admitted;
     }
 
+    @Override
+    public boolean hasUnreadResponses() {
+        return meter.isSocketFull();
+    }
+
     private boolean hasAuditCapacity() {
         boolean hasCapacity = trail == null || trail.hasCapacity();
         if (!hasCapacity) {
@@ -478,7 +489,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private boolean chargeIdentities() {
         String noMemory = ticket.chargeIdentities(identities.known());
         if (noMemory != null) {
-            abort(noMemory);
+            abortAtLimit(noMemory);
         }
         return noMemory == null;
     }
@@ -647,6 +658,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     void abort(String reason) {
         logClosing(reason);
+        closing = true;
+        out.abort();
+    }
+
+    private void abortAtLimit(String reason) {
+        services.front().limitLog().closedConnection(channel.remoteAddress(), reason);
         closing = true;
         out.abort();
     }

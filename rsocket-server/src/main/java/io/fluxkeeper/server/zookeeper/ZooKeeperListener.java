@@ -65,8 +65,10 @@ public final class ZooKeeperListener {
                 .bindAddress(() -> address)
                 .runOn(loops)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childOption(TimeSlicedReads.OPTION, new TimeSlicedReads())
-                .doOnChannelInit((observer, channel, remote) -> beginTls.accept(channel))
+                .doOnChannelInit((observer, channel, remote) -> {
+                    TimeSlicedReads.install(channel);
+                    beginTls.accept(channel);
+                })
                 .doOnConnection(this::serve)
                 .bind()
                 .cast(DisposableServer.class);
@@ -94,7 +96,7 @@ public final class ZooKeeperListener {
         Channel channel = connection.channel();
         Admission.Ticket ticket =
                 services.front().admission().ticket(((InetSocketAddress) channel.remoteAddress()).getAddress());
-        String refused = ticket.enter(Admission.ZOOKEEPER_CONNECTION_BYTES);
+        String refused = ticket.enterAsZooKeeperClient();
         if (refused != null) {
             refusals.log("Refused a ZooKeeper client at " + channel.remoteAddress() + ": " + refused);
             services.front().load().refused("zookeeper", (InetSocketAddress) channel.remoteAddress());

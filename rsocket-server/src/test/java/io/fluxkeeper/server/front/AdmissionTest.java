@@ -2,11 +2,13 @@ package io.fluxkeeper.server.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.znode.Identity;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
@@ -32,8 +34,8 @@ class AdmissionTest {
             admission.beginHandshake(GREEDY);
         }
 
-        assertThat(admission.beginHandshake(GREEDY)).isFalse();
-        assertThat(admission.beginHandshake(OTHER)).isTrue();
+        assertThat(admission.beginHandshake(GREEDY)).isNotNull();
+        assertThat(admission.beginHandshake(OTHER)).isNull();
     }
 
     @Test
@@ -54,6 +56,23 @@ class AdmissionTest {
         tickets.forEach(Admission.Ticket::leave);
         assertThat(admission.bytes()).isZero();
         assertThat(admission.connections()).isZero();
+    }
+
+    @Test
+    void zooKeeperConnectionsBorrowUpToHalfOfTheWatchBudget() {
+        Admission admission = new Admission(ANY_PER_ADDRESS, FileLimit.NONE, 32 << 20);
+        WatchBudget watches = new WatchBudget(32 << 20);
+        admission.borrowFrom(watches);
+
+        List<Admission.Ticket> tickets = Stream.generate(() -> admission.ticket(GREEDY))
+                .takeWhile(ticket -> ticket.enterAsZooKeeperClient() == null)
+                .toList();
+
+        assertThat(tickets).hasSizeGreaterThan(7_500);
+        assertThat(watches.used()).isBetween(15L << 20, 16L << 20);
+        tickets.forEach(Admission.Ticket::leave);
+        assertThat(watches.used()).isZero();
+        assertThat(admission.bytes()).isZero();
     }
 
     @Test
@@ -82,8 +101,8 @@ class AdmissionTest {
         Admission admission = new Admission(ClientLimits.DEFAULT.withConnectionsMax(10_000, 50), FileLimit.NONE);
         assertThat(fill(admission)).hasSize(50);
 
-        assertThat(admission.beginHandshake(GREEDY)).isTrue();
-        assertThat(admission.beginHandshake(GREEDY)).isFalse();
+        assertThat(admission.beginHandshake(GREEDY)).isNull();
+        assertThat(admission.beginHandshake(GREEDY)).isNotNull();
     }
 
     @Test

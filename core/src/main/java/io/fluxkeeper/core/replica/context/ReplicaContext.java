@@ -19,6 +19,7 @@ public final class ReplicaContext {
     public final AclDryRun aclDryRun = new AclDryRun(this);
     public final QuotaMonitor quotas = new QuotaMonitor(this);
     public final ReadOnlyMode readOnly = new ReadOnlyMode(this);
+    public final LimitWarnings limits = new LimitWarnings(this);
     public final OperatorPolicy operators;
 
     /** The replicated state machine. The object is replaced when a snapshot is installed. */

@@ -390,7 +390,11 @@ public final class FifoProcessor
                 responseBudget.overdraw(queue.connection, head.answer);
             }
         } else {
-            end(queue, "not enough memory for responses: a queued read's result outgrew the memory reserved for it");
+            endAtLimit(
+                    queue,
+                    "responses",
+                    "not enough memory for responses: a queued read's result outgrew the memory reserved for it."
+                            + " Give this peer a larger heap");
         }
     }
 
@@ -405,7 +409,7 @@ public final class FifoProcessor
     private void execute(QueuedRequest head, FifoRequest.LocalRequest request) {
         head.answer = request.answeredBy(answers, head.queue);
         if (head.answer == null) {
-            end(head.queue, watchBudget.exhaustedMessage());
+            endAtLimit(head.queue, "watches", watchBudget.exhaustedMessage());
         }
     }
 
@@ -535,6 +539,12 @@ public final class FifoProcessor
             events.flush(queue.connection);
             context.output.closeConnection(queue.connection, reason);
         }
+    }
+
+    /** Closes the connection and logs why, because the protocol cannot tell the client. */
+    private void endAtLimit(FifoQueue queue, String limit, String reason) {
+        context.limits.reached(limit, "Closed the connection of a ZooKeeper client: " + reason);
+        end(queue, reason);
     }
 
     int size() {

@@ -406,7 +406,10 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     private void tooBusy(ReplyHandle handle) {
-        refuse(handle, ErrorCode.TOO_BUSY, "too many reads are waiting on this peer (" + size() + "); try again later");
+        refuse(
+                handle,
+                ErrorCode.TOO_BUSY,
+                "too many reads are waiting on this peer (" + size() + "); try again later (replica.waitingReadsMax)");
     }
 
     private void refuse(ReplyHandle handle, ErrorCode code, String message) {

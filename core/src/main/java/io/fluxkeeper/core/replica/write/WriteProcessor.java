@@ -251,7 +251,7 @@ public final class WriteProcessor implements ReplicaProcessor {
                     handle,
                     ErrorCode.TOO_BUSY,
                     "too many writes are pending on this peer (" + pendingWrites.size()
-                            + "); nothing was applied, try again later");
+                            + "); nothing was applied, try again later (replica.pendingWritesMax)");
             return;
         }
         long number = ++lastNumber;

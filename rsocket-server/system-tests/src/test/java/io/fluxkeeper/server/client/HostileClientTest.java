@@ -21,6 +21,7 @@ import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.peer.LeakCollector;
 import io.netty.buffer.Unpooled;
 import io.rsocket.RSocket;
+import io.rsocket.exceptions.CustomRSocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /** Tests clients that send invalid data, send too much, or do not read. Each hits a limit without affecting others. */
@@ -231,7 +234,8 @@ class HostileClientTest {
         ask(first, "znode.sync", "{}");
         ask(second, "znode.sync", "{}");
         assertThatThrownBy(() -> ask(server.connect(), "znode.sync", "{}"))
-                .hasMessage("the client's IP address has reached its limit of 2 connections to this peer");
+                .hasMessage("the client's IP address has reached its limit of 2 connections to this peer;"
+                        + " share connections, or raise limits.connectionsPerAddressMax");
         first.dispose();
         await().until(() -> gauge("connections") == 1);
         assertThat(ask(server.connect(), "znode.sync", "{}")).contains("zxid");
@@ -245,7 +249,8 @@ class HostileClientTest {
         ask(first, "znode.sync", "{}");
         ask(server.connect(), "znode.sync", "{}");
         assertThatThrownBy(() -> ask(server.connect(), "znode.sync", "{}"))
-                .hasMessage("this peer has reached its limit of 2 connections; try another peer");
+                .hasMessage("this peer has reached its limit of 2 connections; try another peer, or raise"
+                        + " limits.connectionsMax");
         first.dispose();
         await().until(() -> gauge("connections") == 1);
         assertThat(ask(server.connect(), "znode.sync", "{}")).contains("zxid");
@@ -264,12 +269,14 @@ class HostileClientTest {
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
         assertThat(refused.message())
                 .isEqualTo(
-                        "this connection has reached its limit of 5 unanswered requests; wait for responses before sending more");
+                        "this connection has reached its limit of 5 unanswered requests; wait for responses before sending more (requestsMax)");
         server.mailbox.drain(out -> server.mailbox
                 .told(ReplicaInput.Requested.class)
                 .forEach(asked -> out.reply(asked.handle(), new ServerReply.Synced(ZXID))));
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
-        await().untilAsserted(() -> assertThat(ask(client, "znode.sync", "{}")).contains("zxid"));
+        // The next request may reach the event loop before the replies do.
+        await().ignoreExceptionsInstanceOf(CustomRSocketException.class)
+                .untilAsserted(() -> assertThat(ask(client, "znode.sync", "{}")).contains("zxid"));
     }
 
     @Test
@@ -311,7 +318,7 @@ class HostileClientTest {
             assertThat(client.keepAlive(300).readToTheEnd())
                     .contains(
                             "TOO_BUSY",
-                            "this connection has too many unread responses; read them before sending more requests");
+                            "this connection has too many unread responses; read them before sending more requests (unsentBytesHigh)");
             assertThat(counter("closed.unsent")).isZero();
         }
     }
@@ -370,6 +377,25 @@ class HostileClientTest {
                 .toList();
     }
 
+    @Test
+    void largeFramesOfManyClientsWaitForMemory() {
+        server.close();
+        server = serve(new ApiServer(limits(0, 0, 100, SOON, 8 << 20), TWO_LOOPS));
+        List<RSocket> clients =
+                Collections.nCopies(40, 0).stream().map(i -> server.connect()).toList();
+        String large = "a".repeat(500_000);
+
+        List<Throwable> answers = Flux.fromIterable(clients)
+                .flatMap(client -> client.requestResponse(request("znode.exists", large))
+                        .cast(Throwable.class)
+                        .onErrorResume(Mono::just))
+                .collectList()
+                .block(SOON);
+
+        assertThat(answers).hasSize(40).allMatch(answer -> answer.getMessage().contains("TOO_LARGE"));
+        assertThat(counter("closed.unfinished")).isZero();
+    }
+
     /** Each client could otherwise make the server buffer 16 MiB. */
     @Test
     void incompleteLargeFramesAreBoundedAndOtherClientsAreServed() throws Exception {
@@ -387,8 +413,11 @@ class HostileClientTest {
                 assertThat(ask(neighbour, "znode.exists", large)).contains("zxid");
                 assertThat(gauge("unfinished.bytes")).isLessThan(UNFINISHED_BYTES_MAX + JUST_READ_BYTES_MAX);
             }
-            assertThat(counter("closed.unfinished")).isBetween(100.0, 199.0);
-            assertThat(clients.get(0).readToTheEnd()).endsWith("this connection's frame is the oldest");
+            assertThat(clients.get(0).readToTheEnd()).endsWith("others wait for memory for incomplete frames");
+            // A frame that has to wait behind the stalled ones.
+            assertThatThrownBy(() -> ask(neighbour, "znode.exists", "a".repeat(200_000)))
+                    .hasMessageContaining("a request must have at most");
+            assertThat(counter("closed.unfinished")).isPositive();
             await().until(() -> gauge("connections") == 1 + clients.size() - counter("closed.unfinished"));
         } finally {
             for (RawClient client : clients) {

@@ -53,7 +53,8 @@ class RequestMemoryTest {
         ServerReply.Refused refused = refusal(other.requestResponse(write(60_000)));
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
         assertThat(refused.message())
-                .isEqualTo("too busy: this peer has " + counted + " bytes of unanswered requests; try again later");
+                .isEqualTo("too busy: this peer has " + counted
+                        + " bytes of unanswered requests; try again later (unansweredBytesMax)");
         assertThat(counted()).isEqualTo(counted);
 
         server.mailbox.drain(out -> out.reply(first.handle(), new ServerReply.Synced(ZXID)));

@@ -114,7 +114,7 @@ class FrameReaderTlsTest implements FrameReader.Gate {
         assertThat(budget.counted()).isPositive();
 
         PartialFrameBudget.FrameAccount other = budget.new FrameAccount(new EmbeddedChannel(), why -> {});
-        other.setBuffered(BUFFERED_BYTES_MAX);
+        other.setBuffered(BUFFERED_BYTES_MAX, 0, 0);
 
         assertThat(budget.counted()).isEqualTo(BUFFERED_BYTES_MAX);
         assertThat(other.isClosed()).isFalse();

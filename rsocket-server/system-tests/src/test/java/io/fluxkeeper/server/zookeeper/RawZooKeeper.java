@@ -92,6 +92,30 @@ public final class RawZooKeeper implements AutoCloseable {
         });
     }
 
+    /** Creates an empty persistent znode that is open to all. */
+    void create(int xid, String path) throws IOException {
+        send(out -> {
+            out.writeInt(xid);
+            out.writeInt(OpCode.CREATE);
+            string(out, path);
+            string(out, "");
+            out.writeInt(1);
+            out.writeInt(31);
+            string(out, "world");
+            string(out, "anyone");
+            out.writeInt(0);
+        });
+    }
+
+    void watchExistence(int xid, String path) throws IOException {
+        send(out -> {
+            out.writeInt(xid);
+            out.writeInt(OpCode.EXISTS);
+            string(out, path);
+            out.writeBoolean(true);
+        });
+    }
+
     void ping() throws IOException {
         send(out -> {
             out.writeInt(-2);

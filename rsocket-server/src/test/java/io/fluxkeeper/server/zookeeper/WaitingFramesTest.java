@@ -1,0 +1,149 @@
+package io.fluxkeeper.server.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.server.front.PartialFrameBudget;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests, in virtual time, how large frames wait for memory. */
+class WaitingFramesTest {
+    private static final int BUDGET = 4 << 20;
+    private static final int FRAME = 500_000;
+    private static final int READ = 2_000;
+
+    private final PartialFrameBudget budget = new PartialFrameBudget(BUDGET);
+    private final List<Sender> senders = new ArrayList<>();
+
+    private final class Sender implements FrameReader.Gate {
+        final EmbeddedChannel channel = new EmbeddedChannel();
+        final FrameReader reader =
+                new FrameReader(0xfffff, this, budget.new FrameAccount(channel, why -> closed = why));
+        final ByteBuf unsent = Unpooled.buffer();
+        String closed = "";
+        boolean admitted = true;
+        boolean unreadResponses;
+        int readsPerTick = Integer.MAX_VALUE;
+        int readsLeft;
+
+        Sender(int length, int sent) {
+            channel.freezeTime();
+            channel.pipeline().addLast(reader);
+            unsent.writeInt(length).writeZero(sent);
+            senders.add(this);
+        }
+
+        boolean read() {
+            channel.runPendingTasks();
+            boolean reads = unsent.isReadable() && channel.config().isAutoRead() && readsLeft-- > 0;
+            if (reads) {
+                channel.writeInbound(unsent.readBytes(Math.min(READ, unsent.readableBytes())));
+            }
+            return reads;
+        }
+
+        boolean isDelivered() {
+            return !channel.inboundMessages().isEmpty();
+        }
+
+        @Override
+        public boolean admits(ByteBuf in, int offset, int bytes) {
+            return admitted;
+        }
+
+        @Override
+        public boolean hasUnreadResponses() {
+            return unreadResponses;
+        }
+
+        @Override
+        public void onEndOfInput() {}
+    }
+
+    private List<Sender> senders(int count, int sent) {
+        return Stream.generate(() -> new Sender(FRAME, sent)).limit(count).toList();
+    }
+
+    /** Lets the senders take turns, in ticks of a quarter of a second. */
+    private void run(int seconds) {
+        for (int tick = 0; tick < 4 * seconds; tick++) {
+            senders.forEach(sender -> sender.readsLeft = sender.readsPerTick);
+            for (boolean busy = true; busy; ) {
+                busy = false;
+                for (Sender sender : senders) {
+                    busy |= sender.read();
+                }
+                assertThat(budget.counted()).isLessThanOrEqualTo(BUDGET);
+            }
+            senders.forEach(sender -> sender.channel.advanceTimeBy(250, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    @AfterEach
+    void allMemoryReturns() {
+        senders.forEach(sender -> sender.channel.finishAndReleaseAll());
+        assertThat(budget.counted()).isZero();
+    }
+
+    @Test
+    void framesThatDoNotFitTogetherAllArrive() {
+        List<Sender> writers = senders(30, FRAME);
+        run(1);
+        assertThat(writers).allMatch(writer -> writer.isDelivered() && writer.closed.isEmpty());
+    }
+
+    @Test
+    void announcedFramesDelayNobodyAndMayTakeTheirTime() {
+        List<Sender> idle = senders(200, 0);
+        run(5);
+        Sender writer = new Sender(FRAME, FRAME);
+        run(1);
+        assertThat(writer.isDelivered()).isTrue();
+        assertThat(idle).allMatch(sender -> sender.closed.isEmpty());
+    }
+
+    @Test
+    void aBacklogOfStalledSendersDoesNotStarveALaterOne() {
+        List<Sender> stalled = senders(40, FRAME - 1);
+        run(1);
+        Sender small = new Sender(5_000, 5_000);
+        Sender large = new Sender(FRAME, FRAME);
+        run(1);
+        assertThat(small.isDelivered()).isTrue();
+        run(3);
+        assertThat(large.isDelivered()).isTrue();
+        assertThat(stalled).anyMatch(sender -> sender.closed.contains("stalled"));
+    }
+
+    @Test
+    void aTrickleCountsAsAStall() {
+        senders(4, 300_000);
+        run(1);
+        senders.forEach(sender -> {
+            sender.unsent.writeZero(FRAME - 300_000);
+            sender.readsPerTick = 1;
+        });
+        Sender writer = new Sender(FRAME, FRAME);
+        run(4);
+        assertThat(writer.isDelivered()).isTrue();
+    }
+
+    @Test
+    void framesThatThePeerHoldsBackAreNotStalledUnlessTheirClientDoesNotRead() {
+        List<Sender> writers = senders(10, FRAME);
+        writers.forEach(writer -> writer.admitted = false);
+        run(10);
+        assertThat(writers).allMatch(writer -> writer.closed.isEmpty());
+
+        writers.forEach(writer -> writer.unreadResponses = true);
+        run(3);
+        assertThat(writers).anyMatch(writer -> writer.closed.contains("stalled"));
+    }
+}
