@@ -4,7 +4,6 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.admission.Verdict.Cost;
 import io.fluxkeeper.core.admission.Verdict.Rejection;
-import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -224,10 +223,5 @@ public final class WriteAdmission {
         return peer.sessionsOf(connection).stream()
                 .mapToInt(peer.state().tree()::ephemeralCount)
                 .sum();
-    }
-
-    /** The number of sessions up to which any client may open another. */
-    public static long sessionsIn(MemoryBudgets budgets) {
-        return FairShare.unreserved(budgets.sessions() / SessionBudget.SESSION_BYTES);
     }
 }

@@ -76,13 +76,12 @@ public final class ZooKeeperWatches {
 
     /** How many one-time watches, each on another path of this length, one client can have in a budget of this size. */
     public static long watchesIn(long budgetBytes, int pathLength) {
-        return FairShare.unreserved(budgetBytes)
-                / ZooKeeperWatchTable.bytesIfAlone(WatchKind.DATA, "/".repeat(pathLength));
+        return FairShare.unreserved(budgetBytes) / bytesOfWatch(pathLength);
     }
 
-    /** How many one-time watches, each on another path of this length, one client can have in a budget of this size. */
-    public static long watchesIn(long budgetBytes, int pathLength) {
-        return FairShare.unreserved(budgetBytes) / new Key(WatchKind.DATA, "/".repeat(pathLength)).heapBytes();
+    /** The memory of a one-time watch that shares its path with no other. */
+    public static long bytesOfWatch(int pathLength) {
+        return ZooKeeperWatchTable.bytesIfAlone(WatchKind.DATA, "/".repeat(pathLength));
     }
 
     public int size() {

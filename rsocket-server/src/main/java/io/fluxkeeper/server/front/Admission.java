@@ -104,9 +104,9 @@ public final class Admission {
         return new Ticket(address);
     }
 
-    /** How many connections to the ZooKeeper port one address can have in a budget of this size. */
-    public static long zooKeeperConnectionsIn(long budgetBytes, boolean tls) {
-        return FairShare.unreserved(budgetBytes) / (ZOOKEEPER_CONNECTION_BYTES + (tls ? TLS_BYTES : 0));
+    /** How many connections to the ZooKeeper port one address can have in a budget and a loan of these sizes. */
+    public static long zooKeeperConnectionsIn(long budgetBytes, long loanBytes, boolean tls) {
+        return (FairShare.unreserved(budgetBytes) + loanBytes) / (ZOOKEEPER_CONNECTION_BYTES + (tls ? TLS_BYTES : 0));
     }
 
     public synchronized int connections() {

@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.takeover;
 
-import io.fluxkeeper.core.admission.WriteAdmission;
 import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.config.TlsSettings;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Compares ZooKeeper's load with this peer's limits. A peer must hold all sessions, and the connections and watches of
@@ -46,26 +47,33 @@ final class Capacity {
                 servers.stream().mapToLong(ServerState::connections).summaryStatistics();
         LongSummaryStatistics watches =
                 servers.stream().mapToLong(ServerState::watches).summaryStatistics();
+        ToLongFunction<MemoryBudgets> connectionsIn = heap -> connectionsIn(heap, tree, watches.getMax());
         // One heap for everything, so that the operator needs only one restart.
         Predicate<MemoryBudgets> holdsAll = heap -> heap.tree() > tree.heapBytes()
-                && WriteAdmission.sessionsIn(heap) > tree.sessions()
-                && connectionsIn(heap) >= connections.getMax()
+                && sessionsIn(heap, tree) > tree.sessions()
+                && connectionsIn.applyAsLong(heap) >= connections.getMax()
                 && (config.watchBytesMax() != 0 || watchesIn(heap, tree) >= watches.getMax());
-        return List.of(sessions(tree, holdsAll), connections(connections, holdsAll), watches(tree, watches, holdsAll));
+        return List.of(
+                sessions(tree, holdsAll),
+                connections(connections, connectionsIn, holdsAll),
+                watches(tree, watches, holdsAll));
     }
 
     private Check sessions(Tree tree, Predicate<MemoryBudgets> holdsAll) {
-        long room = WriteAdmission.sessionsIn(budgets);
+        long room = sessionsIn(budgets, tree);
         String figures = "ZooKeeper has " + tree.sessions() + " sessions, and this peer holds " + room;
         return tree.sessions() < room
                 ? new Check(Topic.SESSIONS, Result.PASS, figures)
                 : new Check(Topic.SESSIONS, Result.FAIL, figures + "; " + heapAdvice(holdsAll));
     }
 
-    private Check connections(LongSummaryStatistics counts, Predicate<MemoryBudgets> holdsAll) {
+    private Check connections(
+            LongSummaryStatistics counts,
+            ToLongFunction<MemoryBudgets> connectionsIn,
+            Predicate<MemoryBudgets> holdsAll) {
         long configured = limits.connectionsMax() == 0 ? Long.MAX_VALUE : limits.connectionsMax();
         long sockets = FairShare.unreserved(files.socketsMax());
-        long room = Math.min(connectionsIn(budgets), Math.min(configured, sockets));
+        long room = Math.min(connectionsIn.applyAsLong(budgets), Math.min(configured, sockets));
         return compare(
                 Topic.CONNECTIONS,
                 counts,
@@ -75,7 +83,7 @@ final class Capacity {
                         ? "raise limits.connectionsMax to " + wanted + ", and size the heap for it"
                         : wanted > sockets
                                 ? "raise the limit on open files (ulimit -n)"
-                                : heapAdvice(holdsAll.and(heap -> connectionsIn(heap) >= wanted)));
+                                : heapAdvice(holdsAll.and(heap -> connectionsIn.applyAsLong(heap) >= wanted)));
     }
 
     private Check watches(Tree tree, LongSummaryStatistics counts, Predicate<MemoryBudgets> holdsAll) {
@@ -111,15 +119,30 @@ final class Capacity {
                                 + remedy.apply(counts.getSum()));
     }
 
-    private long connectionsIn(MemoryBudgets heap) {
+    /** The number of sessions up to which any client may open another. */
+    private long sessionsIn(MemoryBudgets heap, Tree tree) {
+        long limit = config.replica().treeBytesMax();
+        boolean followsHeap = limit == MemoryBudgets.ofThisJvm().tree();
+        long treeBytesMax = followsHeap ? heap.tree() : Math.min(limit, heap.tree());
+        return FairShare.unreserved(heap.sessionsMax(treeBytesMax, tree.heapBytes()));
+    }
+
+    /** Connections borrow only what the watches leave, and nothing is relied on if the watches cannot be counted. */
+    private long connectionsIn(MemoryBudgets heap, Tree tree, long watches) {
+        long unused =
+                FairShare.unreserved(watchBytesIn(heap)) - watches * ZooKeeperWatches.bytesOfWatch(tree.pathLength());
+        long loan = watches < 0 ? 0 : Math.max(0, Math.min(unused, WatchBudget.loanMax(watchBytesIn(heap))));
         TlsSettings tls = config.tls();
         return Admission.zooKeeperConnectionsIn(
-                limits.connectionBytesMax(heap), tls != null && tls.clients() != TlsUse.OFF);
+                limits.connectionBytesMax(heap), loan, tls != null && tls.clients() != TlsUse.OFF);
     }
 
     private long watchesIn(MemoryBudgets heap, Tree tree) {
-        return ZooKeeperWatches.watchesIn(
-                config.watchBytesMax() == 0 ? heap.watches() : config.watchBytesMax(), tree.pathLength());
+        return ZooKeeperWatches.watchesIn(watchBytesIn(heap), tree.pathLength());
+    }
+
+    private long watchBytesIn(MemoryBudgets heap) {
+        return config.watchBytesMax() == 0 ? heap.watches() : config.watchBytesMax();
     }
 
     /** Names the smallest heap whose budgets meet the condition. */

@@ -37,6 +37,15 @@ class CapacityTest {
     }
 
     @Test
+    void sessionsAndConnectionsCountOnWhatTheyCanBorrow() {
+        assertThat(check(MemoryBudgets.HEAP_MIN, 1, 6_000, 6_000, 6_000)).noneMatch(Check::failed);
+        assertThat(check(MemoryBudgets.HEAP_MIN, 1, 6_000, 6_000, 160_000))
+                .filteredOn(Check::failed)
+                .extracting(Check::topic)
+                .containsExactly(Topic.CONNECTIONS);
+    }
+
+    @Test
     void aLoadThatFitsOnlyIfItIsSpreadIsAWarning() {
         assertThat(check(MemoryBudgets.HEAP_MIN, 200, 1, 1, 20_000))
                 .extracting(Check::result)
