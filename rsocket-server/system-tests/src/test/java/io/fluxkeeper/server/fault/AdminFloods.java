@@ -56,6 +56,7 @@ final class AdminFloods {
         rows.add(row("/children", true, "GET ?path=" + WIDE));
         rows.add(row("/count", true, "GET ?path=/"));
         rows.add(row("/connection", false, "GET ?id=" + Long.MAX_VALUE));
+        rows.add(row("/connections/shed", false, "POST ?percent=100")); // a single peer has nowhere to send them
         rows.add(row("/users/", false, "DELETE nobody"));
         rows.add(row("/find", true, "GET ?name=n"));
         rows.add(row("/changes", true, "GET ?path=/").on(40));
