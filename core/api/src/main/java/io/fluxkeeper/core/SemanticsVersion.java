@@ -147,6 +147,9 @@ public final class SemanticsVersion {
      */
     public static final int UNDO_DISK_BUDGET = 9;
 
+    /** Adds the setting {@code zooKeeperExistsAcl}. */
+    public static final int ZOOKEEPER_EXISTS_ACL = 9;
+
     /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 
