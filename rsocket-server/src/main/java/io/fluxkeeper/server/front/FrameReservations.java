@@ -51,7 +51,7 @@ final class FrameReservations {
         grant();
     }
 
-    private void grant() {
+    private synchronized void grant() {
         while (!waiting.isEmpty()) {
             Map.Entry<Long, Reservation> first = newestIsNext ? waiting.lastEntry() : waiting.firstEntry();
             Reservation next = first.getValue();
