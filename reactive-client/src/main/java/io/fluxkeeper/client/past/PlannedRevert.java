@@ -10,6 +10,7 @@ import io.fluxkeeper.core.revert.RevertPlanner;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -27,10 +28,11 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
     /**
      * The single znodes that a plan leaves as they are.
      *
+     * @param allBut if present, all znodes except these are skipped too, and do not count as left out
      * @param changedAfter if present, those that have changed since this transaction are skipped too
      */
-    public record Skipped(List<ZnodePath> paths, @Nullable Zxid changedAfter) {
-        static final Skipped NONE = new Skipped(List.of(), null);
+    public record Skipped(List<ZnodePath> paths, @Nullable Set<ZnodePath> allBut, @Nullable Zxid changedAfter) {
+        static final Skipped NONE = new Skipped(List.of(), null, null);
     }
 
     /** Plans to put a subtree back as it was. Fails with a {@link RevertException} if that is impossible. */
@@ -109,6 +111,9 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
     /** The changes are read after the plan's pages, so that they include all that the plan has seen. */
     private static Mono<Void> skip(PastPages subtree, RevertPlanner planner, Skipped skipped) {
         skipped.paths().forEach(path -> planner.skip(path, "it is left out on request"));
+        if (skipped.allBut() != null) {
+            planner.restrictTo(skipped.allBut());
+        }
         Zxid changedAfter = skipped.changedAfter();
         if (changedAfter == null) {
             return Mono.empty();

@@ -11,11 +11,9 @@ import java.util.List;
  * @param restoredBy the parameters of {@code /revert} that restore it together; empty if there are none
  */
 record LeftOutJson(String path, String reason, List<String> restoredBy) {
-    private static final int LISTED_MAX = 100;
-
-    static List<LeftOutJson> first(Collection<LeftOut> all) {
+    static List<LeftOutJson> first(Collection<LeftOut> all, long limit) {
         return all.stream()
-                .limit(LISTED_MAX)
+                .limit(limit)
                 .map(left -> new LeftOutJson(left.path().value(), left.reason(), parametersFor(List.of(left))))
                 .toList();
     }

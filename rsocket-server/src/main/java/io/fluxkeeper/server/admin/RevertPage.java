@@ -28,7 +28,7 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
 
     private static final PlannedRevert.Memory MEMORY = new PlannedRevert.Memory(PLAN_BYTES_MAX, 8 << 20);
 
-    /** How many steps with a note a preview lists, and how many steps unless {@code limit} says otherwise. */
+    /** The length of each list in a response, unless {@code limit} says otherwise. */
     private static final int STEPS_LISTED = 100;
 
     private static final int STEPS_MAX = 100_000;
@@ -92,10 +92,11 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
                 "except",
                 "overwrite",
                 "skip",
+                "only",
                 "code",
                 "preview",
                 "limit"));
-        RevertRequest request = RevertRequest.parse(query, skippedIn(change));
+        RevertRequest request = RevertRequest.parse(query, pathsIn(change));
         if (RevertRequest.isSet(query, "preview")) {
             return preview(request, query);
         }
@@ -103,17 +104,18 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
         if (code == null) {
             throw new AdminRequestException("the parameter code is required; GET /revert returns it with the preview");
         }
+        long limit = query.number("limit", 1, STEPS_MAX, STEPS_LISTED);
         Zxid previewed = request.previewedAt(code);
         return past.exclusively(() -> plan(request, previewed).flatMap(planned -> {
             if (previewed == null && !RevertRequest.isCodeOf(planned, code)) {
                 throw outdated(planned);
             }
-            return new RevertRun(planned, write -> past.submit(write, change.who())).apply();
+            return new RevertRun(planned, limit, write -> past.submit(write, change.who())).apply();
         }));
     }
 
     /** Earlier releases ignored the body, so a script may send one such as an empty JSON object. */
-    private static String skippedIn(AdminWrite change) {
+    private static String pathsIn(AdminWrite change) {
         String body = change.text(AdminWrite.BODY_BYTES_MAX);
         return body.strip().equals("{}") ? "" : body;
     }
@@ -165,7 +167,7 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
                 first(noted, STEPS_LISTED),
                 plan.leftOut().size(),
                 plan.warnings(),
-                LeftOutJson.first(plan.reasons()),
+                LeftOutJson.first(plan.reasons(), STEPS_LISTED),
                 LeftOutJson.parametersFor(plan.reasons()));
     }
 

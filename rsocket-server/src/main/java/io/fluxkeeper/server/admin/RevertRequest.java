@@ -11,6 +11,7 @@ import io.fluxkeeper.server.admin.AdminEndpoint.AdminRequestException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,17 +25,19 @@ import reactor.core.publisher.Mono;
  *
  * @param at null if the request undeletes
  * @param skip the single znodes to leave as they are
+ * @param only if present, the only znodes to revert
  */
 record RevertRequest(
         ZnodePath path,
         @Nullable PointInTime at,
         @Nullable Deletion deletion,
         RevertOptions options,
-        List<ZnodePath> skip) {
+        List<ZnodePath> skip,
+        @Nullable Set<ZnodePath> only) {
     /** The plan's code, the preview's zxid, and a checksum of that zxid and the parameters. */
     private static final Pattern PARTIAL_CODE = Pattern.compile("([0-9a-f]+)-([0-9]{1,19})-([0-9a-f]+)");
 
-    /** @param body further paths to skip, one per line */
+    /** @param body one path per line: with {@code only} the znodes to revert, and otherwise further ones to skip */
     static RevertRequest parse(AdminRequest query, String body) {
         ZnodePath path = query.requiredZnode("path");
         String deletion = query.text("deletion");
@@ -46,19 +49,23 @@ record RevertRequest(
         }
         return AdminRequestException.validated(() -> {
             PlannedRevert.requireInside(path, query.znodes("except"));
-            List<ZnodePath> skip = Stream.concat(
-                            query.znodes("skip").stream(),
-                            body.lines().filter(line -> !line.isEmpty()).map(ZnodePath::new))
+            boolean only = isSet(query, "only");
+            List<ZnodePath> listed = body.lines()
+                    .filter(line -> !line.isEmpty())
+                    .map(ZnodePath::new)
                     .toList();
+            List<ZnodePath> named =
+                    Stream.concat(query.znodes("skip").stream(), listed.stream()).toList();
             PlannedRevert.requireInside(
-                    path, skip.stream().filter(each -> !each.equals(path)).toList());
+                    path, named.stream().filter(each -> !each.equals(path)).toList());
             return new RevertRequest(
                     path,
                     deletion == null ? PastPage.pointInTime(query, "at") : null,
                     deletion == null ? null : Deletion.parse(deletion),
                     new RevertOptions(isSet(query, "reopen"), isSet(query, "partial"), query.znodes("except"))
                             .withOverwrite(isSet(query, "overwrite")),
-                    skip);
+                    only ? query.znodes("skip") : named,
+                    only ? Set.copyOf(listed) : null);
         });
     }
 
@@ -68,7 +75,7 @@ record RevertRequest(
 
     /** @param previewed if present, the znodes that have changed after this transaction are left out */
     Mono<PlannedRevert> plan(PastPages pages, PlannedRevert.Memory memory, @Nullable Zxid previewed) {
-        PlannedRevert.Skipped skipped = new PlannedRevert.Skipped(skip, previewed);
+        PlannedRevert.Skipped skipped = new PlannedRevert.Skipped(skip, only, previewed);
         return deletion == null
                 ? PlannedRevert.to(pages, Objects.requireNonNull(at), options, memory, skipped)
                 : PlannedRevert.undelete(pages, deletion, options, memory, skipped);

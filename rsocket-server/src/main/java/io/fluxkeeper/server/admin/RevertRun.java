@@ -43,12 +43,14 @@ final class RevertRun implements RevertWriter.Target {
     private final Map<ZnodePath, LeftOut> leftOut = new ConcurrentSkipListMap<>();
     private final RevertPlan plan;
     private final PlannedRevert planned;
+    private final long leftOutListed;
     private final Function<ClientRequest, Mono<ServerReply>> submit;
 
     /** @param submit signals a rejection as a {@link RefusedException} */
-    RevertRun(PlannedRevert planned, Function<ClientRequest, Mono<ServerReply>> submit) {
+    RevertRun(PlannedRevert planned, long leftOutListed, Function<ClientRequest, Mono<ServerReply>> submit) {
         this.plan = planned.plan();
         this.planned = planned;
+        this.leftOutListed = leftOutListed;
         this.submit = submit;
         plan.reasons().forEach(left -> leftOut.put(left.path(), left));
     }
@@ -111,7 +113,7 @@ final class RevertRun implements RevertWriter.Target {
         json.put("applied", applied.size());
         json.put("transactions", plan.transactions().size());
         json.put("leftOutCount", leftOut.size());
-        json.put("leftOut", LeftOutJson.first(leftOut.values()));
+        json.put("leftOut", LeftOutJson.first(leftOut.values(), leftOutListed));
         json.put("restoredBy", LeftOutJson.parametersFor(leftOut.values()));
         json.put("before", before == null ? null : before.toString());
         json.put(

@@ -241,6 +241,24 @@ class UndoRoutesTest {
     }
 
     @Test
+    void withOnlyAllOtherZnodesStayAndAreNotLeftOut() throws IOException {
+        put("/only/other", "good");
+        Zxid good = put("/only/config", "good");
+        List.of("/only/other", "/only/config").forEach(path -> put(path, "bad"));
+        String page = "/revert?path=/only&only=1&at=" + good;
+
+        assertThat(expect(200, "POST", page + "&preview=1", "").get("steps")).isEmpty();
+        JsonNode preview = expect(200, "POST", page + "&preview=1", "/only/config");
+        put("/only/order", "paid");
+        JsonNode done =
+                expect(200, "POST", page + "&code=" + preview.get("code").asText(), "/only/config");
+
+        assertThat(done.get("leftOut")).isEmpty();
+        assertThat(List.of(text("/only/config"), text("/only/other"), text("/only/order")))
+                .containsExactly("good", "bad", "paid");
+    }
+
+    @Test
     void theResultNamesTheParameterThatRestoresAZnodeThatWasCreatedAgain() throws IOException {
         put("/again/limit", "500");
         String page = "/revert?path=/again&deletion=" + deleteAll("/again");

@@ -42,6 +42,7 @@ public final class RevertPlanner {
     /** What is left out before any write is planned. */
     private final Map<ZnodePath, String> leftOut = new TreeMap<>();
 
+    private @Nullable Set<ZnodePath> selected;
     private Zxid applied = Zxid.ZERO;
     private @Nullable Long restorePointMillis;
     private @Nullable String cursor;
@@ -173,6 +174,14 @@ public final class RevertPlanner {
         }
     }
 
+    /** Leaves all other znodes as they are, without counting them as left out. Call this after the last page. */
+    public void restrictTo(Set<ZnodePath> paths) {
+        selected = paths;
+        nodes.keySet().stream()
+                .filter(path -> !paths.contains(path))
+                .forEach(path -> skip(path, "it is not selected"));
+    }
+
     private void requireComplete(LongFunction<String> timeFormat) {
         if (!incomplete.isEmpty() && !options.partial()) {
             throw failure(
@@ -222,6 +231,9 @@ public final class RevertPlanner {
         leftOut.forEach(restorer::leaveOut);
         nodes.descendingMap().values().stream().filter(node -> node.deletes).forEachOrdered(restorer::delete);
         nodes.values().forEach(restorer::restore);
+        if (selected != null) {
+            restorer.reportOnly(selected);
+        }
         return restorer.plan();
     }
 

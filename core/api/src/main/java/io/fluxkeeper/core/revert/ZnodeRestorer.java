@@ -15,6 +15,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,12 @@ final class ZnodeRestorer {
                 List.copyOf(leftOut.keySet()),
                 warnings.texts(),
                 List.copyOf(leftOut.values()));
+    }
+
+    /** Forgets which other znodes are left out. Every write keeps its step. */
+    void reportOnly(Set<ZnodePath> paths) {
+        leftOut.keySet().retainAll(paths);
+        steps.values().removeIf(step -> step.action() == RevertStep.Action.KEEP && !paths.contains(step.path()));
     }
 
     void leaveOut(ZnodePath path, String reason) {
