@@ -3,6 +3,7 @@
 import * as changes from "./changes.js";
 import * as clients from "./clients.js";
 import * as create from "./create.js";
+import { confirmDialog } from "./dialog.js";
 import * as load from "./load.js";
 import * as overview from "./overview.js";
 import * as past from "./past.js";
@@ -12,7 +13,7 @@ import * as quotas from "./quotas.js";
 import * as recipes from "./recipes.js";
 import * as route from "./route.js";
 import * as search from "./search.js";
-import { isSignedIn, signIn } from "./signin.js";
+import { isSignedIn, signIn, signOut } from "./signin.js";
 import { subscribe } from "./stream.js";
 import { $, escapeInvisible } from "./text.js";
 import * as tree from "./tree.js";
@@ -26,6 +27,7 @@ const POLLED = { overview, recipes, peers, clients, load, users, quotas };
 const polling = new Set(); // the views with a request in flight
 let view = null;
 let unsubscribe = null;
+let isStreaming = false;
 
 const hasUnsavedWork = () => znode.hasUnsavedEdits() || create.hasDraft() || users.holdsNewToken();
 
@@ -36,6 +38,7 @@ function start(token) {
   [overview, tree, znode, create, search, past, undo, recipes, changes, clients, load, users, quotas].forEach(module => module.start());
   $("menu").addEventListener("click", () => showMenu($("menu").ariaExpanded !== "true"));
   $("views").addEventListener("click", () => showMenu(false));
+  $("leave").addEventListener("click", leave);
   addEventListener("keydown", onKey);
   addEventListener("hashchange", navigate);
   addEventListener("beforeunload", event => isSignedIn() && hasUnsavedWork() && event.preventDefault());
@@ -45,6 +48,12 @@ function start(token) {
   addEventListener("pagehide", () => unsubscribe());
   addEventListener("pageshow", event => event.persisted && listen());
   listen();
+}
+
+async function leave() {
+  if (!hasUnsavedWork() || await confirmDialog("Sign out and discard your unsaved work?", "Sign out")) {
+    signOut();
+  }
 }
 
 function showMenu(open) {
@@ -120,10 +129,17 @@ async function poll(name) {
 async function checkStatus() {
   try {
     showStatus(await get("status"));
+    if (isStreaming) {
+      showConnection("good", "Live", "");
+    }
   } catch (error) {
     if (!error.isAccessDenied) {
+      if (isStreaming) {
+        showConnection("bad", "No answer", "");
+      }
       throw error;
     }
+    isStreaming = false;
     unsubscribe();
     showConnection("bad", "Signed out", "Your token is not valid any more. Copy what you need, then sign in again.");
     if (!hasUnsavedWork()) {
@@ -134,18 +150,22 @@ async function checkStatus() {
 
 function showConnection(level, state, explanation) {
   $("link").dataset.level = level;
-  $("link").textContent = state;
+  if ($("link").textContent !== state) { // a screen reader would announce every poll
+    $("link").textContent = state;
+  }
   $("offline").textContent = escapeInvisible(explanation);
 }
 
 /** After a reconnect, all displayed data is reloaded. */
 function onChange(event) {
   if (event.type === "BROKEN") {
+    isStreaming = false;
     showConnection("bad", "Reconnecting", event.failure + " This page may be out of date until the console has reconnected.");
     poll(view);
     return;
   }
   if (event.type === "BEGIN") {
+    isStreaming = true;
     showConnection("good", "Live", "");
     $("poll-error").textContent = "";
   }

@@ -17,13 +17,12 @@ export async function signIn() {
   }
   token ??= await askForToken();
   $("who").textContent = escapeInvisible("Signed in as " + (token.includes(":") ? token.split(":")[0] : "this peer's operator"));
-  $("leave").addEventListener("click", signOut);
   return token;
 }
 
 export const isSignedIn = () => token !== null;
 
-function signOut() {
+export function signOut() {
   token = null;
   location.reload();
 }
