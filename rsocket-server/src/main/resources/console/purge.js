@@ -2,7 +2,7 @@
 // it shows what that erases.
 
 import { change, get, NOT_FOUND } from "./peer.js";
-import { $, createElement, escapeInvisible, reporting } from "./text.js";
+import { $, createElement, escapeInvisible, quoted, reporting } from "./text.js";
 import * as undo from "./undo.js";
 import { counted, time } from "./units.js";
 
@@ -49,7 +49,7 @@ async function effects(path) {
     get("past", { path }),
     get("acl", { path }).then(reply => reply.stat, error => (error.status === NOT_FOUND ? null : Promise.reject(error))),
   ]);
-  const name = () => createElement("strong", path, { class: "path" });
+  const name = () => createElement("strong", quoted(path), { class: "path" });
   const erased = path === "/"
     ? [createElement("strong", "This erases the past of the whole ensemble"), `, back to ${time(reach.timeMillis)}. Nothing before now can be undone any more.`]
     : ["This erases every earlier value and deleted znode at and below ", name(), `, back to ${time(reach.timeMillis)}.`];
@@ -76,7 +76,9 @@ async function purge() {
   try {
     const { warning } = await change("DELETE", "past", { path });
     $("purge-dialog").close();
-    undo.offer(`Purged the past of ${path}.${warning ? ` Warning: ${warning}.` : ""}`);
+    undo.offer(warning
+      ? `Warning: the secret may still be kept. ${quoted(path)} does not exist and is not in the change log, so check its spelling. Only the past of that exact path was purged.`
+      : `Purged the past of ${quoted(path)}.`);
   } catch (error) {
     $("purge-dialog").showModal(); // the user may have closed it during the request
     throw error;

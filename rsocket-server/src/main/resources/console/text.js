@@ -107,6 +107,9 @@ export function update(parent, children) {
   });
 }
 
+/** Puts a typed path in quotes, so that a stray space shows. */
+export const quoted = path => `"${path}"`;
+
 /** Returns an event listener that runs the action, and shows any error message in the element with the given id. */
 export const reporting = (id, action) => async event => {
   event?.preventDefault();
