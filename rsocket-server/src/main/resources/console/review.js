@@ -4,7 +4,9 @@
 import { confirmDialog } from "./dialog.js";
 import * as pasttree from "./pasttree.js";
 import { get, NOT_FOUND } from "./peer.js";
-import { absolute, current, openPast, parentOf } from "./route.js";
+import { previewSelection, withBlocked, written } from "./plan.js";
+import { absolute, current, open, openPast, parentOf, pastLocationOf } from "./route.js";
+import { Selection } from "./selection.js";
 import * as steps from "./steps.js";
 import * as story from "./story.js";
 import { startTabs } from "./tabs.js";
@@ -17,9 +19,9 @@ const DELETION = /^\d+:\d+-\d+:\d+$/;
 const OPTIONS = ["partial", "reopen", "overwrite"];
 const ACTIONS = { CREATE: "create", UPDATE: "update", DELETE: "delete", REPLACE: "replace" };
 
-let subject = null; // the route's path and point, and a promise of their description
+let subject = null; // the route's path and point, a promise of their description, and the selection
 let previewed = null; // the latest request, and its `plan` once that is shown
-let nextOptions = []; // the options that the next review starts with
+let nextChoices = {}; // the `options`, `except` and `selection` that the next review starts with
 let onResult = null;
 let selectFirstTab = null;
 
@@ -27,35 +29,42 @@ export function start(showResult) {
   onResult = showResult;
   steps.start(preview);
   selectFirstTab = startTabs($("review-tabs"), showTree);
-  [...OPTIONS, "except"].forEach(id => $(id).addEventListener("change", preview));
+  [...OPTIONS, "except"].forEach(id => $(id).addEventListener("change", () => {
+    subject.selection.decide();
+    if (id === "overwrite" || id === "reopen") {
+      subject.selection.unblock();
+    }
+    preview();
+  }));
   $("preview-again").addEventListener("click", preview);
   $("revert").addEventListener("click", revert);
   $("restore-parent").addEventListener("click", reporting("revert-error", () => openBeforeDeletion(parentOf(subject.path))));
 }
 
-/** Opens a review with these options ticked. They never come from the URL, because they are decided for each revert. */
-export function openWith(path, at, options) {
-  nextOptions = options;
-  openPast(path, at);
+/** Opens a review with these choices. They never come from the URL, because they are decided for each revert. */
+function openWith(location, choices) {
+  nextChoices = choices;
+  open(location);
 }
 
 export function show({ path, at }) {
+  const { options = [], except = [], selection = new Selection() } = nextChoices;
+  nextChoices = {};
   const isDeletion = DELETION.test(at);
   const verb = isDeletion ? "Undelete" : "Revert";
-  const shown = subject = { path, at, isDeletion, verb, description: story.describe(path, at, isDeletion) };
+  const shown = subject = { path, at, isDeletion, verb, selection, description: story.describe(path, at, isDeletion) };
   const showTitle = ({ title, cause }) => {
     $("past-title").textContent = escapeInvisible(`${verb} ${title}`);
     $("past-cause").textContent = escapeInvisible(cause);
   };
   showTitle({ title: path, cause: "" });
   shown.description.then(description => subject === shown && showTitle(description));
-  OPTIONS.forEach(id => ($(id).checked = nextOptions.includes(id)));
-  nextOptions = [];
+  OPTIONS.forEach(id => ($(id).checked = options.includes(id)));
   $("overwrite").parentElement.hidden = !isDeletion;
-  $("except").value = "";
+  $("except").value = except.join("\n");
   $("revert").textContent = verb + " …";
   $("plan-warnings").replaceChildren();
-  steps.clear();
+  steps.clear(selection);
   selectFirstTab();
   preview();
 }
@@ -78,9 +87,8 @@ function preview() {
 }
 
 async function plan() {
-  const { path, at, isDeletion, description } = subject;
+  const { path, at, isDeletion, description, selection } = subject;
   const request = previewed = {
-    skip: steps.skipped(),
     parameters: {
       path,
       [isDeletion ? "deletion" : "at"]: at,
@@ -92,8 +100,8 @@ async function plan() {
   $("plan").replaceChildren(createElement("span", "Planning …", { class: "loading" }));
   $("plan-error").textContent = "";
   try {
-    const planned = await undo.inTurn(() => previewed === request && undo.previewAll(request.parameters, request.skip));
     const { warnings } = await description;
+    const planned = await previewSelection(request.parameters, selection, () => previewed === request);
     if (previewed === request) {
       request.plan = { ...planned, warnings: [...planned.warnings, ...warnings] };
       showPlan(request.plan);
@@ -119,13 +127,18 @@ function showPlan(planned) {
   steps.show(planned);
 }
 
-function summary({ counts, transactions, leftOutCount }) {
+function summary({ counts, transactions, leftOutCount, blocked, spared, only }) {
+  const omitted = leftOutCount + blocked.length;
+  if (transactions === 0 && spared > 0) {
+    return only?.length > 0 || omitted > 0 ? "Everything that is selected is left out." : "Nothing is selected.";
+  }
   if (transactions === 0) {
-    return leftOutCount > 0 ? "Everything that differs is left out." : "There is nothing to revert.";
+    return omitted > 0 ? "Everything that differs is left out." : "There is nothing to revert.";
   }
   return `This will ${listWrites(counts, "")}, `
     + (transactions === 1 ? "in one transaction." : `in ${number(transactions)} transactions. Clients can see the states in between.`)
-    + (leftOutCount > 0 ? ` It leaves out ${counted(leftOutCount, "znode")}.` : "");
+    + (omitted > 0 ? ` It leaves out ${counted(omitted, "znode")}.` : "")
+    + (spared > 0 ? ` ${counted(spared, "path is", "paths are")} unticked or excluded.` : "");
 }
 
 const listWrites = (counts, ending) => new Intl.ListFormat("en").format(Object.entries(ACTIONS)
@@ -133,11 +146,13 @@ const listWrites = (counts, ending) => new Intl.ListFormat("en").format(Object.e
 
 async function revert() {
   const reverted = subject;
-  const { parameters, skip, plan: confirmed } = previewed;
-  const { path, at, verb, isDeletion } = reverted;
+  const { parameters, plan: confirmed } = previewed;
+  const { path, at, verb, isDeletion, selection } = reverted;
+  const hidden = steps.hiddenCount();
   const { title } = await reverted.description;
   const question = [
     `${verb} ${title}? ${summary(confirmed)}`,
+    hidden > 0 && `The filter hides ${counted(hidden, "selected znode")}.`,
     parameters.reopen && "Old ACLs are restored exactly, even where that grants access that was taken away since.",
     parameters.overwrite && "Znodes that were created again are overwritten.",
     ...confirmed.warnings.map(warning => `Warning: ${warning}.`),
@@ -152,20 +167,30 @@ async function revert() {
     $("plan").replaceChildren(createElement("span", "Reverting …", { class: "loading" }));
   }
   // An age would name a later point by now, so the preview's point is sent.
-  const outcome = await undo.apply({ ...parameters, ...!isDeletion && { at: confirmed.at } }, confirmed.code, skip);
+  const outcome = withBlocked(await undo.apply({ ...parameters, ...!isDeletion && { at: confirmed.at } }, confirmed.code, confirmed.only), confirmed);
+  const finished = Date.now();
+  const undoRevert = () => {
+    const paths = written(confirmed, outcome);
+    openWith(story.locationOf(path, outcome.before, { timeMillis: finished, cause: "your revert" }), { selection: new Selection(paths, paths) });
+  };
   $("review").inert = false;
   const headline = outcome.failure ? `The revert of ${path} stopped before it was complete`
     : `${outcome.leftOutCount > 0 ? "Partly " + verb.toLowerCase() : verb}${isDeletion ? "d" : "ed"} ${title}`;
   if (!isStillShown()) {
-    undo.offer(outcome.failure ?? headline + ".", outcome.before ? path : undefined, outcome.before, outcome.zxid);
+    undo.offerReview(outcome.failure ?? headline + ".", outcome.before ? path : undefined, undoRevert);
   } else if (outcome.failure && !outcome.before) {
     $("revert-error").textContent = escapeInvisible(outcome.failure);
     await plan();
   } else {
-    const options = OPTIONS.filter(id => parameters[id]);
+    const leftOut = new Set(outcome.leftOut.map(item => item.path));
+    const reviewRest = () => openWith(pastLocationOf(path, { at: isDeletion ? at : confirmed.at }), {
+      options: [...OPTIONS.filter(id => parameters[id]), ...outcome.restoredBy],
+      except: parameters.except,
+      selection: selection.narrowed(each => outcome.failure || leftOut.has(each)),
+    });
     // Only a revert that is neither partial nor stopped is known to have made all the preview's writes.
     const writes = !parameters.partial && !outcome.failure && listWrites(confirmed.counts, "d");
-    onResult({ ...outcome, headline, writes, path, at: isDeletion ? at : confirmed.at, options });
+    onResult({ ...outcome, headline, writes, path, spared: confirmed.spared, reviewRest, undoRevert });
   }
 }
 

@@ -2,7 +2,7 @@
 // a time, and a diff is loaded when its row is opened.
 
 import { compare } from "./pastvalue.js";
-import { parentOf } from "./route.js";
+import { isWrite } from "./selection.js";
 import { $, badge, createElement, emptyState, escapeInvisible, icon, update } from "./text.js";
 import { counted, number } from "./units.js";
 
@@ -10,13 +10,12 @@ const PAGE = 100;
 const OPEN_AT_FIRST = 5;
 const LABELS = { CREATE: ["bring back", "good"], DELETE: ["delete", "bad"], REPLACE: ["replace", "warning"], KEEP: ["left out", "warning"] };
 
-const unticked = new Map(); // the step that each unticked znode had, by path
 const rows = new Map(); // the rows that have been drawn, by path
 let plan = null;
+let planned = new Map(); // the steps for the ticked znodes, by path
+let selection = null;
 let wanted = PAGE;
 let onChoice = null;
-
-export const skipped = () => [...unticked.keys()];
 
 export function start(preview) {
   onChoice = preview;
@@ -34,10 +33,10 @@ export function start(preview) {
   });
 }
 
-export function clear() {
+export function clear(chosen) {
+  selection = chosen;
   plan = null;
   wanted = PAGE;
-  unticked.clear();
   rows.clear();
   $("step-filter").value = $("step-kind").value = "";
   $("steps").replaceChildren(createElement("li", createElement("p", "Comparing with the past …", { class: "loading" }), { class: "empty" }));
@@ -50,61 +49,56 @@ export function showFailure() {
   }
 }
 
-export function show(planned) {
+export function show(preview) {
   const isFirst = plan === null;
-  plan = planned;
+  plan = preview;
+  planned = new Map(plan.steps.map(step => [step.path, step]));
   rows.forEach(row => (row.isStale = true));
   if (isFirst) {
     // Many deleted znodes look alike, and their diffs would push the list out of view.
-    const telling = plan.steps.length <= OPEN_AT_FIRST ? plan.steps : plan.steps.filter(step => step.action === "UPDATE");
+    const telling = plan.offered.length <= OPEN_AT_FIRST ? plan.offered : plan.offered.filter(step => step.action === "UPDATE");
     telling.slice(0, OPEN_AT_FIRST).forEach(step => (rowOf(step.path).isOpen = true));
   }
   draw();
 }
 
-const canTick = step => step.action !== "KEEP" || unticked.has(step.path);
-const isTicked = step => step.action !== "KEEP" && !unticked.has(step.path);
+const isTicked = step => isWrite(step) && selection.has(step.path);
 
 function matching() {
   const text = $("step-filter").value.toLowerCase();
   const kind = $("step-kind").value;
-  return plan.steps.filter(step => step.path.toLowerCase().includes(text) && (kind === "" || step.action === kind));
+  return plan.offered.filter(step => step.path.toLowerCase().includes(text) && (kind === "" || step.action === kind));
 }
 
+/** The number of ticked znodes that do not match the filter. */
+export const hiddenCount = () => plan.offered.filter(isTicked).length - matching().filter(isTicked).length;
+
 function tick(chosen, ticked) {
-  for (const step of chosen.filter(canTick)) {
-    if (!ticked) {
-      unticked.set(step.path, unticked.get(step.path) ?? step);
-      continue;
-    }
-    unticked.delete(step.path);
-    // A znode cannot come back without its ancestors.
-    for (let path = step.path; path !== "/";) {
-      path = parentOf(path);
-      if (unticked.get(path)?.action === "CREATE") {
-        unticked.delete(path);
-      }
-    }
-  }
+  chosen.forEach(step => selection.set(step.path, ticked));
+  draw();
   onChoice();
 }
 
 function draw() {
   const all = matching();
   const ticked = all.filter(isTicked).length;
+  const hidden = hiddenCount();
   const items = all.slice(0, wanted).map(drawRow);
   if (items.length === 0) {
-    const text = plan.steps.length === 0 ? "Nothing differs from the past." : "No znode matches the filter.";
-    items.push(createElement("li", emptyState(plan.steps.length === 0 ? "good" : "search", text)));
+    const text = plan.offered.length === 0 ? (plan.spared > 0 ? "Nothing else differs from the past." : "Nothing differs from the past.") : "No znode matches the filter.";
+    items.push(createElement("li", emptyState(plan.offered.length === 0 ? "good" : "search", text)));
   }
   // Replacing the same rows would take the focus from a checkbox.
   if (items.length !== $("steps").children.length || items.some((item, index) => item !== $("steps").children[index])) {
+    const focused = document.activeElement;
     $("steps").replaceChildren(...items);
+    focused.focus({ preventScroll: true });
   }
-  $("step-tools").hidden = plan.steps.length === 0;
-  $("all-steps").checked = ticked > 0 && ticked === all.filter(canTick).length;
+  $("step-tools").hidden = plan.offered.length === 0;
+  $("all-steps").checked = ticked > 0 && ticked === all.filter(isWrite).length;
   $("all-steps").indeterminate = ticked > 0 && !$("all-steps").checked;
-  $("step-count").textContent = `${number(ticked)} of ${counted(all.length, all.length < plan.steps.length ? "matching znode" : "znode")} selected`;
+  $("step-count").textContent = `${number(ticked)} of ${counted(all.length, all.length < plan.offered.length ? "matching znode" : "znode")} selected`
+    + (hidden > 0 ? `; the filter hides ${counted(hidden, "selected znode")}` : "");
   $("more-steps").hidden = all.length <= wanted;
   $("more-steps").textContent = `Show more (${number(all.length - wanted)} left)`;
 }
@@ -132,10 +126,11 @@ function rowOf(path) {
 
 function drawRow(step) {
   const row = Object.assign(rowOf(step.path), { step });
-  const note = unticked.has(step.path) ? "" : step.note;
+  const isSkipped = isWrite(step) && !isTicked(step);
+  const effect = isTicked(step) && planned.get(step.path) || step;
   row.box.checked = isTicked(step);
-  row.box.disabled = !canTick(step);
-  update(row.labels, [createElement("span", note, { class: "hint" }), unticked.has(step.path) ? badge("skip") : label(step)]);
+  row.box.disabled = !isWrite(step);
+  update(row.labels, [createElement("span", effect.note, { class: "hint" }), isSkipped ? badge("skip") : label(effect)]);
   drawDiff(row);
   return row.item;
 }

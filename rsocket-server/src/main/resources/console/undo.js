@@ -30,12 +30,15 @@ export const pointBeforeDeletion = deletion => pointBefore(deletion.split("-")[0
 
 const preview = parameters => inTurn(() => get("revert", parameters));
 
-/** Previews a revert with all its steps. `skip` has the znodes to leave as they are. */
-export const previewAll = (parameters, skip) => change("POST", "revert", { ...parameters, preview: 1, limit: STEPS_MAX }, skip.join("\n"));
+const post = (parameters, only, timeoutMillis) =>
+  change("POST", "revert", { ...parameters, limit: STEPS_MAX, ...only && { only: 1 } }, only?.join("\n"), timeoutMillis);
+
+/** Previews a revert with all its steps. `only` has the znodes to revert, or is null for all. */
+export const previewAll = (parameters, only) => post({ ...parameters, preview: 1 }, only);
 
 /** Applies a previewed revert. Resolves to the peer's reply, which has a `failure` if the revert was refused or has stopped. */
-export function apply(parameters, code, skip = []) {
-  return inTurn(() => change("POST", "revert", { ...parameters, code }, skip.join("\n"), REVERT_TIMEOUT_MILLIS))
+export function apply(parameters, code, only = null) {
+  return inTurn(() => post({ ...parameters, code }, only, REVERT_TIMEOUT_MILLIS))
     .catch(error => ({ ...error.details, failure: explain(error, parameters) }));
 }
 
@@ -59,6 +62,12 @@ export function offer(message, path, before, last, deletion) {
   $(path === undefined ? "dismiss" : "undo-change").focus();
 }
 
+/** Shows the bar for a change that is undone in a review, which the function `review` opens. */
+export function offerReview(message, path, review) {
+  offer(message, path);
+  offered.review = review;
+}
+
 export function dismiss() {
   offered = null;
   $("done").hidden = true;
@@ -69,7 +78,11 @@ export function dismiss() {
  * since, or the plan has notes or fails, the user gets the review instead.
  */
 async function undo() {
-  const { path, before, last, deletion } = offered;
+  const { path, before, last, deletion, review } = offered;
+  if (review) {
+    review();
+    return;
+  }
   const target = deletion ? { deletion } : { at: before };
   $("undo-change").disabled = true;
   try {

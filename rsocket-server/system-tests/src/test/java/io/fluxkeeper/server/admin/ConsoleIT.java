@@ -475,11 +475,11 @@ class ConsoleIT {
         browser.press("leaked" + ENTER);
         browser.awaitText("#purge-confirm:disabled", "Purge");
         releaseResponses();
-        browser.awaitText("#purge-effects", "at and below /leaked");
+        browser.awaitText("#purge-effects", "at and below \"/leaked\"");
         browser.photograph(PICTURES.resolve("purge.png"));
         browser.press(ENTER);
 
-        browser.awaitText("#done-text", "Purged the past of /leaked.");
+        browser.awaitText("#done-text", "Purged the past of \"/leaked\".");
         assertThat(command("get", "/innocent", "--at", before)).contains("old");
         assertThat(command("history", "--reach", "/leaked")).contains("purged");
     }
@@ -1118,18 +1118,162 @@ class ConsoleIT {
         browser.type("#step-filter", "item-99");
         browser.click("#steps [data-path='/picked/jobs/item-99'] input");
         revert("create 148 znodes", "Partly undeleted /picked/jobs");
-        browser.awaitText("#left-out", "/picked/jobs/item-99");
+        browser.awaitText("#result-text", "1 unticked or excluded path was not changed");
         browser.awaitText("#left-out", "Overwrite restores it");
         browser.photograph(PICTURES.resolve("left-out.png"));
         assertThat(childCount("/picked/jobs")).isEqualTo(149);
 
         browser.click("#restore-rest");
-        revert("create 1 znode and update", "Undeleted /picked/jobs");
+        revert("This will update", "Undeleted /picked/jobs");
 
-        assertThat(childCount("/picked/jobs")).isEqualTo(150);
+        assertThat(childCount("/picked/jobs")).isEqualTo(149);
         assertThat(client.raw().get("/picked/jobs/item-1").block(SOON).stat().dataLength())
                 .isZero();
         assertThat(value("/picked/newer")).isEqualTo("work");
+    }
+
+    /** Gives each child a good and then a bad value, and opens the review that goes back to the good ones. */
+    private static void reviewBadPush(String parent, String... children) throws IOException, InterruptedException {
+        set(parent, "");
+        Stream.of(children).forEach(child -> set(parent + "/" + child, "good"));
+        Object good = client.raw()
+                .get(parent + "/" + children[children.length - 1])
+                .block(SOON)
+                .stat()
+                .mzxid();
+        Stream.of(children).forEach(child -> set(parent + "/" + child, "bad"));
+        browser.run("location.hash = arguments[0]", "#/past" + parent + "?at=" + good);
+        browser.awaitText("#plan", "update " + children.length + " znode");
+    }
+
+    private static String plan() throws IOException, InterruptedException {
+        awaitElement("#review:not([hidden]) #plan:not(:has(.loading))");
+        return browser.text("#plan");
+    }
+
+    private static void toggle(String path) throws IOException, InterruptedException {
+        browser.click("#steps [data-path='" + path + "'] input");
+    }
+
+    private static void exclude(String paths) throws IOException, InterruptedException {
+        tab("exceptions");
+        browser.type("#except", paths);
+        browser.click("#past-title");
+        tab("past-changes");
+    }
+
+    @Test
+    void differencesThatAppearAfterAChoiceAreNotRevertedEvenInABusyQueue() throws Exception {
+        reviewBadPush("/chosen", "config", "other");
+        browser.type("#step-filter", "config");
+        String withHidden = browser.text("#step-count");
+        browser.type("#step-filter", "chosen");
+        browser.click("#all-steps");
+        plan();
+        browser.type("#step-filter", "config");
+        set("/chosen/order", "paid");
+        Disposable queue = Flux.interval(Duration.ofMillis(20))
+                .onBackpressureDrop()
+                .concatMap(i -> client.raw().create("/chosen/job-" + i, null), 1)
+                .subscribe();
+        try {
+            toggle("/chosen/config");
+            assertThat(plan()).startsWith("This will update 1 znode, in one");
+            browser.click("#revert");
+            set("/chosen/late", "paid");
+            confirm("update 1 znode");
+            browser.awaitText("#result-title", "Reverted /chosen");
+        } finally {
+            queue.dispose();
+        }
+
+        client.raw().sync().block(SOON);
+        assertThat(Stream.of("config", "other", "order", "late").map(name -> value("/chosen/" + name)))
+                .containsExactly("good", "bad", "paid", "paid");
+        assertThat(withHidden).contains("the filter hides 1 selected znode");
+    }
+
+    @Test
+    void theResultsButtonsKeepTheChoices() throws Exception {
+        reviewBadPush("/kept", "config", "excluded", "unticked");
+        toggle("/kept/unticked");
+        exclude("/kept/excluded");
+        revert("update 1 znode", "everted /kept");
+        String headline = browser.text("#result-title");
+        browser.click("#restore-rest");
+        awaitElement("#result[hidden]");
+        assertThat(plan()).startsWith("Nothing is selected");
+        assertThat(headline).startsWith("Reverted");
+
+        toggle("/kept/unticked");
+        revert("update 1 znode", "Reverted /kept");
+        set("/kept/config", "newer");
+        set("/kept/order", "paid");
+        browser.click("#undo-revert");
+        awaitElement("#result[hidden]");
+        assertThat(plan()).startsWith("This will update 1 znode, in one");
+        assertThat(browser.text("#steps")).doesNotContain("/kept/config", "/kept/order");
+        revert("update 1 znode", "Reverted /kept");
+
+        client.raw().sync().block(SOON);
+        assertThat(Stream.of("config", "excluded", "unticked", "order").map(name -> value("/kept/" + name)))
+                .containsExactly("newer", "bad", "bad", "paid");
+    }
+
+    @Test
+    void anExclusionThatMatchesNothingGetsAWarning() throws Exception {
+        reviewBadPush("/typo", "a", "b");
+        exclude("/typo/a \n/typo/b");
+        plan();
+        assertThat(browser.text("#plan-warnings")).contains("\"/typo/a \"").doesNotContain("/typo/b");
+    }
+
+    @Test
+    void anUntickedRowStaysUnderTheActionFilterAndKeepsTheFocus() throws Exception {
+        reviewBadPush("/focused", "b", "c");
+        browser.click("#step-kind [value=UPDATE]");
+        set("/focused/a", "new");
+        toggle("/focused/b");
+        plan();
+        assertThat(browser.run("return document.activeElement.ariaLabel").asText())
+                .isEqualTo("Revert /focused/b");
+    }
+
+    @Test
+    void aPurgeOfAnUnknownPathLeadsWithTheWarning() throws Exception {
+        set("/spaced", "secret");
+        browser.run("location.hash = '#/past/'");
+        browser.awaitText("#purge", "Purge");
+        browser.click("#purge");
+        browser.press("/spaced ");
+        browser.awaitText("#purge-effects", "check the spelling");
+        browser.click("#purge-confirm");
+        browser.awaitText("#done-text", "/spaced");
+        assertThat(browser.text("#done-text")).startsWith("Warning").contains("\"/spaced \"");
+    }
+
+    @Test
+    void signingOutAsksBeforeItDiscardsAnEdit() throws Exception {
+        set("/unsaved", "old");
+        choose("/unsaved");
+        edit("#value", "new");
+        browser.click("#leave");
+        assertThat(browser.text("#question-text")).contains("Sign out");
+        browser.click("#cancel");
+        assertThat(typed()).isEqualTo("new");
+        browser.click("#undo");
+    }
+
+    @Test
+    void aFailedPollEndsTheLiveIndicator() throws Exception {
+        browser.run("window.send = fetch; window.fetch = () => Promise.reject(new TypeError())");
+        try {
+            browser.awaitText("#poll-error", "cannot be reached");
+            assertThat(browser.text("#link")).isEqualTo("No answer");
+        } finally {
+            browser.run("window.fetch = send");
+        }
+        browser.awaitText("#link", "Live");
     }
 
     @Test
@@ -1226,8 +1370,9 @@ class ConsoleIT {
         revert("create 34 znodes", "Undeleted /lost/config");
 
         assertThat(childCount("/lost/config")).isEqualTo(33);
-        String undoOfTheRevert = browser.run("return document.getElementById('undo-revert').hash")
-                .asText();
+        browser.click("#undo-revert");
+        browser.awaitText("#plan", "delete 34 znodes");
+        String undoOfTheRevert = browser.run("return location.hash").asText();
         browser.run("location.hash = '#/znodes/lost/config/item-7'");
         browser.awaitText("#path", "item-7");
         tab("access");
@@ -1296,7 +1441,7 @@ class ConsoleIT {
         browser.click("#past-title");
         browser.awaitText("#plan", "delete 1 znode");
         browser.click("#reopen");
-        revert("delete 1 znode", "Partly reverted /site");
+        revert("delete 1 znode", "Reverted /site");
         assertThat(childCount("/site")).isEqualTo(3);
         assertThat(value("/site/limits")).isEqualTo("<b>old</b>\u202e");
         set("/site/limits", "writable again");
@@ -1304,7 +1449,7 @@ class ConsoleIT {
         browser.click("#result-back");
         browser.click("#purge");
         browser.press("/site");
-        browser.awaitText("#purge-effects", "at and below /site");
+        browser.awaitText("#purge-effects", "at and below \"/site\"");
         browser.click("#purge-confirm");
         browser.awaitText("#past-reach", "dropped or purged");
     }
