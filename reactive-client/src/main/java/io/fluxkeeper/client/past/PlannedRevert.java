@@ -31,7 +31,10 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
      * @param allBut if present, all znodes except these are skipped too, and do not count as left out
      * @param changedAfter if present, those that have changed since this transaction are skipped too
      */
-    public record Skipped(List<ZnodePath> paths, @Nullable Set<ZnodePath> allBut, @Nullable Zxid changedAfter) {
+    public record Skipped(
+            List<ZnodePath> paths,
+            @Nullable Set<ZnodePath> allBut,
+            @Nullable Zxid changedAfter) {
         static final Skipped NONE = new Skipped(List.of(), null, null);
     }
 

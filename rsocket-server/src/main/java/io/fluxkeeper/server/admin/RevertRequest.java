@@ -54,8 +54,8 @@ record RevertRequest(
                     .filter(line -> !line.isEmpty())
                     .map(ZnodePath::new)
                     .toList();
-            List<ZnodePath> named =
-                    Stream.concat(query.znodes("skip").stream(), listed.stream()).toList();
+            List<ZnodePath> named = Stream.concat(query.znodes("skip").stream(), listed.stream())
+                    .toList();
             PlannedRevert.requireInside(
                     path, named.stream().filter(each -> !each.equals(path)).toList());
             return new RevertRequest(

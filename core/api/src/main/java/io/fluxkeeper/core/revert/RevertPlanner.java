@@ -177,9 +177,7 @@ public final class RevertPlanner {
     /** Leaves all other znodes as they are, without counting them as left out. Call this after the last page. */
     public void restrictTo(Set<ZnodePath> paths) {
         selected = paths;
-        nodes.keySet().stream()
-                .filter(path -> !paths.contains(path))
-                .forEach(path -> skip(path, "it is not selected"));
+        nodes.keySet().stream().filter(path -> !paths.contains(path)).forEach(path -> skip(path, "it is not selected"));
     }
 
     private void requireComplete(LongFunction<String> timeFormat) {
