@@ -141,7 +141,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
 
     /**
      * Says when, where and by whom the znodes of a subtree were deleted or changed. With {@link TimelineQuery#FOLDED}, these are the
-     * rows of the console and of {@code history --timeline}. A peer of release 0.6.0 neither folds nor counts, and names no clients.
+     * rows of the console and of {@code history --timeline}. A peer of release 0.6.0 neither folds nor counts, and names no paths or clients.
      */
     public Mono<PastTimeline> timeline(String path, TimelineQuery query) {
         return root.checked(() -> PastPages.of(session, root.resolve(path))
@@ -151,7 +151,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
 
     private List<PastEvent> relative(List<PastEvent> events) {
         return events.stream()
-                .map(event -> event.withPath(root.relative(Objects.requireNonNull(event.path()))))
+                .map(event -> event.path() == null ? event : event.withPath(root.relative(event.path())))
                 .toList();
     }
 

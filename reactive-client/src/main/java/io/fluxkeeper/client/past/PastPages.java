@@ -65,15 +65,15 @@ public record PastPages(
         return readTimeline(null).map(page -> withPaths(Objects.requireNonNull(page.timeline())));
     }
 
-    /** Reads a summary. A peer of release 0.6.0 rejects the query, so its plain list is narrowed here. */
+    /** Reads a summary. A peer of release 0.6.0 rejects the query, so its plain list is narrowed here. Its events have no path. */
     public Mono<PastTimeline> timeline(TimelineQuery query) {
         return readTimeline(query)
                 .map(page -> Objects.requireNonNull(page.summary()))
                 .map(summary -> summary.withEvents(withPaths(summary.events())))
                 .onErrorResume(
                         BadRequestException.class,
-                        rejected -> timeline()
-                                .map(events -> events.stream()
+                        rejected -> readTimeline(null)
+                                .map(page -> Objects.requireNonNull(page.timeline()).stream()
                                         .filter(event -> query.overlaps(event.timeMillis(), event.endMillis()))
                                         .toList())
                                 .map(events -> new PastTimeline(events, 0, 0, List.of())));

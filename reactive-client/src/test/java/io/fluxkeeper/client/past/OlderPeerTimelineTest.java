@@ -49,6 +49,6 @@ class OlderPeerTimelineTest {
                         .block(Duration.ofSeconds(10))
                         .events())
                 .singleElement()
-                .matches(event -> event.count() == 3 && APP.equals(event.path()) && event.by() == null);
+                .matches(event -> event.count() == 3 && event.path() == null && event.by() == null);
     }
 }

@@ -90,17 +90,19 @@ record SettingChange(String name, long value, boolean bare) {
         if (value > current.value() && (name.equals(UNDO_MILLIS) || current.value() != 0)) {
             return null;
         }
+        String erases = usage == null ? " may permanently erase" : " permanently erases";
+        String doubt = usage == null ? "; this peer does not report whether there is any" : "";
         if (name.equals(UNDO_BYTES_MAX)) {
-            return "this " + name + " permanently erases the past that does not fit into "
-                    + (value == 0 ? "the default room" : value + " bytes");
+            return "this " + name + erases + " the past that does not fit into "
+                    + (value == 0 ? "the default room" : value + " bytes") + doubt;
         }
         return value == 0
                 ? "undoMillis=0 switches undo off, and permanently erases the whole past"
-                : "this undoMillis permanently erases the past that is older than "
+                : "this undoMillis" + erases + " the past that is older than "
                         + Duration.ofMillis(value)
                                 .toString()
                                 .substring("PT".length())
-                                .toLowerCase(Locale.ROOT);
+                                .toLowerCase(Locale.ROOT) + doubt;
     }
 
     /** Whether a short retention looks like a number of days, hours or seconds, such as 14 or 604800. */

@@ -33,8 +33,12 @@ final class Timeline {
 
     /** Explains how to act on the rows. */
     static List<String> advice(List<PastEvent> events, boolean folded) {
-        List<String> lines =
-                new ArrayList<>(List.of("to undo a row, run 'fluxkeeper revert' with its path and options"));
+        List<String> lines = new ArrayList<>(
+                List.of(
+                        events.stream().allMatch(event -> event.path() != null)
+                                ? "to undo a row, run 'fluxkeeper revert' with its path and options"
+                                : "this peer does not report paths, and a row's options revert the whole subtree that you name;"
+                                        + " find the smallest path whose timeline has the row, and run 'fluxkeeper revert' with that"));
         for (PastEvent event : events) {
             Zxid earliest = event.earliest();
             if (folded && earliest != null && event.missing() > 0) {

@@ -3,10 +3,20 @@ package io.fluxkeeper.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.protocol.ServerReply;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SettingChangeTest {
+    @Test
+    void claimsNoErasureIfThePeerDoesNotReportItsUsage() {
+        ServerReply.SettingValue current = new ServerReply.SettingValue("undoBytesMax", 0, 0L, Long.MAX_VALUE);
+
+        assertThat(SettingChange.parse("undoBytesMax=1073741824").lossOfPast(current, null))
+                .contains("may permanently erase", "does not report");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "undoMillis=14d, 1209600000",
