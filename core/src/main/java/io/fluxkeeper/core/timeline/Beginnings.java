@@ -12,27 +12,31 @@ final class Beginnings {
     private Beginnings() {}
 
     /**
-     * Returns the earlier transaction with which a deletion may have begun; null if there is none.
+     * Returns the earlier transaction with which a deletion may have begun; null if there is none. An earlier deletion matters if its
+     * znodes are still missing and the root was not deleted since, or if it removed a different znode at one of the same paths.
      *
      * @param all the deletions in the subtree, newest first
+     * @param incarnations the znodes that they have deleted
      * @param atOwnPath whether the deletion would be undone at its own path, so that those elsewhere do not matter
      */
-    static @Nullable Zxid earliest(Event deletion, List<Event> all, boolean atOwnPath) {
+    static @Nullable Zxid earliest(Event deletion, List<Event> all, Incarnations incarnations, boolean atOwnPath) {
         Span own = deletion.span();
         Moment start = own.first();
+        boolean beyondRoot = false;
         for (Event earlier : all.subList(all.indexOf(deletion) + 1, all.size())) {
             Span span = earlier.span();
-            if (span.root()) {
-                break;
-            }
+            beyondRoot |= span.root();
             boolean nearby = start.timeMillis() - span.last().timeMillis() <= PastEvent.NEARBY_MILLIS;
             boolean sameSession = own.writer().hasSession()
                     && span.writer().hash() == own.writer().hash();
-            if (span.missing() > 0
-                    && span.first().zxid() < start.zxid()
+            if (span.first().zxid() < start.zxid()
                     && (nearby || sameSession)
-                    && (!atOwnPath || own.sharesPathsWith(span))) {
+                    && (!atOwnPath || own.sharesPathsWith(span))
+                    && (!beyondRoot && span.missing() > 0
+                            || incarnations.differ(
+                                    span, start.zxid(), own.last().zxid()))) {
                 start = span.first();
+                beyondRoot = false;
             }
         }
         return start.equals(own.first()) ? null : new Zxid(start.zxid());

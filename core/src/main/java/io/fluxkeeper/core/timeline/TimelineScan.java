@@ -81,6 +81,7 @@ public final class TimelineScan implements UndoScan {
     /** The latest delete of each missing path, by its hash. A path that does not fit may count as missing in several events. */
     private final Map<Long, Span> missing = new HashMap<>();
 
+    private Incarnations incarnations = new Incarnations();
     private Activity deletes;
     private Activity changes;
     private Chart chart = new Chart();
@@ -98,7 +99,10 @@ public final class TimelineScan implements UndoScan {
     private record Incarnation(long pathHash, long czxid) {}
 
     private record Undecided(
-            long pathHash, Span delete, @Nullable Span change) {}
+            long pathHash,
+            long fingerprint,
+            Span delete,
+            @Nullable Span change) {}
 
     /**
      * @param seesClients whether the reader may learn the identities and addresses of other clients
@@ -147,6 +151,7 @@ public final class TimelineScan implements UndoScan {
         lastQueued = "";
         undecided.clear();
         missing.clear();
+        incarnations = new Incarnations();
         deletes = new Activity(true, query);
         changes = new Activity(false, query);
         chart = new Chart();
@@ -270,15 +275,17 @@ public final class TimelineScan implements UndoScan {
                         busy,
                         writer)
                 : null;
+        boolean mayBeDelete = record.isDelete() || record.tier() == Tier.UNRANKED;
+        long fingerprint = readable && mayBeDelete ? Incarnations.fingerprint(znode) : 0;
         if (record.isDelete()) {
-            countDelete(pathHash, delete);
+            countDelete(pathHash, fingerprint, delete);
         } else if (record.tier() != Tier.UNRANKED || znode.isSameZnodeAs(now)) {
             countChange(change);
         }
         if (!znode.isSameZnodeAs(now)) {
             decide(
                     new Incarnation(pathHash, znode.czxid().value()),
-                    new Undecided(pathHash, delete, change),
+                    new Undecided(pathHash, fingerprint, delete, change),
                     record.tier() == Tier.UNRANKED);
         }
     }
@@ -299,7 +306,7 @@ public final class TimelineScan implements UndoScan {
         if (undecided.size() > UNDECIDED_MAX) {
             Iterator<Undecided> oldest = undecided.values().iterator();
             Undecided decided = oldest.next();
-            countDelete(decided.pathHash, decided.delete);
+            countDelete(decided.pathHash, decided.fingerprint, decided.delete);
             oldest.remove();
         }
     }
@@ -321,9 +328,10 @@ public final class TimelineScan implements UndoScan {
         return end <= top.length() ? top : path.substring(0, end);
     }
 
-    private void countDelete(long pathHash, Span delete) {
+    private void countDelete(long pathHash, long fingerprint, Span delete) {
         add(deletes, delete);
-        if (delete.missing() == 0) {
+        // A delete that cannot be compared supersedes none, so that the earlier one still raises a doubt.
+        if (!incarnations.add(pathHash, delete, fingerprint) || delete.missing() == 0) {
             return;
         }
         Span other = missing.get(pathHash);
@@ -360,7 +368,7 @@ public final class TimelineScan implements UndoScan {
         if (!(reply instanceof ServerReply.Past page)) {
             return reply;
         }
-        undecided.values().forEach(last -> countDelete(last.pathHash, last.delete));
+        undecided.values().forEach(last -> countDelete(last.pathHash, last.fingerprint, last.delete));
         List<Event> deletions = deletes.finish();
         if (closedBytes > CLOSED_BYTES_MAX || closed.containsKey(top) && tree.get(top) == null && deletions.isEmpty()) {
             return ServerReply.Refused.at(
@@ -406,7 +414,7 @@ public final class TimelineScan implements UndoScan {
                 .distinct()
                 .toList();
         for (Event event : selected) {
-            Zxid earliest = activity.deletes ? Beginnings.earliest(event, all, query.folded()) : null;
+            Zxid earliest = activity.deletes ? Beginnings.earliest(event, all, incarnations, query.folded()) : null;
             rows.add(rowOf(activity, event, truncation, earliest));
         }
         activity.folded().forEach(event -> rows.add(rowOf(activity, event, truncation, null)));

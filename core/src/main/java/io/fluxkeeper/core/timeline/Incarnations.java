@@ -1,0 +1,113 @@
+package io.fluxkeeper.core.timeline;
+
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.znode.Acl;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** The deleted znodes of each path. They show whether an earlier start of a deletion would restore something else. */
+final class Incarnations {
+    /** A path keeps its latest deletes. */
+    private static final int PER_PATH_MAX = 16;
+
+    /** The missing paths and the existing ones each have this room, so that finished jobs cannot take it all. */
+    private static final int DELETES_MAX = 32_768;
+
+    private final Group missing = new Group();
+    private final Group existing = new Group();
+
+    /** For each transaction, the paths that it has deleted and a later one has deleted again; null until it is needed. */
+    private @Nullable TreeMap<Long, List<Repeated>> repeated;
+
+    private record Delete(long zxid, long fingerprint) {}
+
+    private record Repeated(long fingerprint, List<Delete> later) {}
+
+    private static final class Group {
+        private final Map<Long, List<Delete>> byPath = new HashMap<>();
+        private int size;
+    }
+
+    /** Is equal for znodes with the same data, ACL and kind. */
+    static long fingerprint(Znode znode) {
+        BlobRef blob = znode.blobRef();
+        byte[] data = blob == null ? znode.data() : null;
+        CRC32C checksum = new CRC32C();
+        if (data != null) {
+            checksum.update(data);
+        }
+        List<Acl> acl = znode.acl();
+        int rest = Objects.hash(
+                znode.dataLength(),
+                acl == null || acl.isEmpty() ? Set.of(Acl.OPEN) : Set.copyOf(acl),
+                znode.isContainer(),
+                znode.ttlMillis());
+        return (blob == null ? checksum.getValue() : blob.checksum()) ^ ((long) rest << Integer.SIZE);
+    }
+
+    /** Adds a delete, in any order. Returns false if there is no room for it. */
+    boolean add(long pathHash, Span delete, long fingerprint) {
+        Group group = delete.missing() > 0 ? missing : existing;
+        if (group.size >= DELETES_MAX) {
+            return false;
+        }
+        List<Delete> deletes = group.byPath.computeIfAbsent(pathHash, hash -> new ArrayList<>(1));
+        int index = deletes.size();
+        while (index > 0 && deletes.get(index - 1).zxid > delete.first().zxid()) {
+            index--;
+        }
+        deletes.add(index, new Delete(delete.first().zxid(), fingerprint));
+        if (deletes.size() > PER_PATH_MAX) {
+            deletes.remove(leastTelling(deletes));
+        } else {
+            group.size++;
+        }
+        return true;
+    }
+
+    /** Prefers a delete between two equal ones, so that a routine does not push out the znode that it has replaced. */
+    private static int leastTelling(List<Delete> deletes) {
+        for (int i = 1; i < deletes.size() - 1; i++) {
+            long fingerprint = deletes.get(i).fingerprint;
+            if (deletes.get(i - 1).fingerprint == fingerprint && deletes.get(i + 1).fingerprint == fingerprint) {
+                return i;
+            }
+        }
+        return 0;
+    }
+
+    /** Whether the earlier deletion removed a znode that differs from the one that a range restores at its path. Ends the input. */
+    boolean differ(Span earlier, long firstZxid, long lastZxid) {
+        if (repeated == null) {
+            repeated = index();
+        }
+        return repeated.subMap(earlier.first().zxid(), Math.min(earlier.last().zxid() + 1, firstZxid)).values().stream()
+                .flatMap(Collection::stream)
+                .anyMatch(path -> path.later.stream()
+                        .filter(delete -> delete.zxid >= firstZxid && delete.zxid <= lastZxid)
+                        .limit(1)
+                        .anyMatch(delete -> delete.fingerprint != path.fingerprint));
+    }
+
+    private TreeMap<Long, List<Repeated>> index() {
+        TreeMap<Long, List<Repeated>> index = new TreeMap<>();
+        for (Group group : List.of(missing, existing)) {
+            for (List<Delete> deletes : group.byPath.values()) {
+                for (int i = 0; i < deletes.size() - 1; i++) {
+                    index.computeIfAbsent(deletes.get(i).zxid, zxid -> new ArrayList<>())
+                            .add(new Repeated(deletes.get(i).fingerprint, deletes.subList(i + 1, deletes.size())));
+                }
+            }
+        }
+        return index;
+    }
+}
