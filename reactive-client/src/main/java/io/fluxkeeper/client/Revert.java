@@ -17,6 +17,7 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -54,6 +55,7 @@ public final class Revert {
             BiFunction<RevertOptions, PlannedRevert.Memory, Mono<PlannedRevert>> planner) {
         return root.checked(() -> {
             PlannedRevert.requireInside(ZnodePath.of(path), options.except());
+            PlannedRevert.requireOnlyInside(ZnodePath.of(path), options.only());
             List<ZnodePath> except = options.except().stream()
                     .map(each -> root.resolve(each.value()))
                     .toList();
@@ -64,7 +66,10 @@ public final class Revert {
                                     options.partial(),
                                     except,
                                     options.progress(),
-                                    options.overwrite()),
+                                    options.overwrite(),
+                                    options.only().stream()
+                                            .map(each -> root.resolve(each.value()))
+                                            .toList()),
                             new PlannedRevert.Memory(heap / 2, Math.min(PastTree.REVERT_BYTES_MAX, heap / 6)))
                     .map(planned -> new Revert(client.withoutRoot(), root, planned))
                     .onErrorMap(
@@ -131,12 +136,23 @@ public final class Revert {
      * {@link #at} has the rest. A {@link RevertOptions#partial} revert writes all the other znodes before it fails for changed ones.
      */
     public Flux<Progress> applyWithProgress() {
-        return root.relative(RevertWriter.apply(planned, new Ensemble(absolute.raw()))
+        return applyWithProgress(changed -> {});
+    }
+
+    /** @param changed receives each znode that is not written because of a change after the preview. It must not block */
+    public Flux<Progress> applyWithProgress(Consumer<ZnodePath> changed) {
+        return root.relative(RevertWriter.apply(
+                        planned, new Ensemble(absolute.raw(), path -> changed.accept(root.relative(path))))
                 .map(zxid -> new Progress(1, RevertWriter.before(zxid)))
                 .scan((earlier, next) -> new Progress(earlier.applied() + 1, earlier.before())));
     }
 
-    private record Ensemble(RawClient client) implements RevertWriter.Target {
+    private record Ensemble(RawClient client, Consumer<ZnodePath> changed) implements RevertWriter.Target {
+        @Override
+        public void onConflict(ZnodePath path) {
+            changed.accept(path);
+        }
+
         @Override
         public Mono<? extends ServerReply> write(List<Condition> conditions, List<Operation> operations) {
             return conditions.isEmpty() ? client.multi(operations) : client.when(conditions, operations, List.of());

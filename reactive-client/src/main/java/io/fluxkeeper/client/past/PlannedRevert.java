@@ -71,6 +71,16 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
         }
     }
 
+    /** @throws IllegalArgumentException if one of the only znodes to restore is outside the subtree */
+    public static void requireOnlyInside(ZnodePath top, List<ZnodePath> only) {
+        for (ZnodePath path : only) {
+            if (!top.contains(path)) {
+                throw new IllegalArgumentException(
+                        "a path to restore must be at or below " + top + ", but " + path + " is not");
+            }
+        }
+    }
+
     private static Mono<PlannedRevert> plan(
             PastPages subtree,
             PointInTime at,

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.UndoLimits;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,15 @@ public final class RevertPlanner {
     /** What is left out before any write is planned. */
     private final Map<ZnodePath, String> leftOut = new TreeMap<>();
 
+    /** The paths of {@link RevertOptions#only}. */
+    private final Set<ZnodePath> only;
+
+    /** Those paths and their ancestors. */
+    private final Set<ZnodePath> towardsOnly = new HashSet<>();
+
+    /** The ancestors that do not exist, and are not to be restored either. */
+    private final Set<ZnodePath> absent = new HashSet<>();
+
     private Zxid applied = Zxid.ZERO;
     private @Nullable Long restorePointMillis;
     private @Nullable String cursor;
@@ -60,6 +70,12 @@ public final class RevertPlanner {
         this.options = options;
         this.limits = limits;
         this.deletedUpTo = deletedUpTo;
+        this.only = new HashSet<>(options.only());
+        for (ZnodePath path : only) {
+            for (ZnodePath above = path; above != null; above = above.parent()) {
+                towardsOnly.add(above);
+            }
+        }
     }
 
     /** Whether the plan has room for the values of another page. */
@@ -77,7 +93,7 @@ public final class RevertPlanner {
         applied = page.zxid();
         restorePointMillis = page.restorePointMillis() == null ? restorePointMillis : page.restorePointMillis();
         for (ZnodePath gap : Objects.requireNonNullElse(page.gaps(), List.<ZnodePath>of())) {
-            if (!isExcepted(gap)) {
+            if ((only.isEmpty() || towardsOnly.contains(gap)) && !isExcepted(gap)) {
                 incomplete.add(gap);
                 gaps.add(gap);
                 leftOut.putIfAbsent(
@@ -92,12 +108,24 @@ public final class RevertPlanner {
                         missing,
                         missing + " does not exist any more: revert that path instead, or create it first");
             }
-            if (!isExcepted(entry.path())) {
+            if (!isWanted(entry)) {
+                if (entry.status() == PastEntry.Status.KNOWN
+                        && entry.now() == null
+                        && towardsOnly.contains(entry.path())) {
+                    absent.add(entry.path());
+                }
+            } else if (!isExcepted(entry.path())) {
                 add(entry, withValues);
             }
             cursor = entry.status() == PastEntry.Status.KNOWN ? entry.path().value() : cursor;
         }
         options.progress().accept(nodes.size());
+    }
+
+    /** A closed ancestor hides the znodes below it, so it must be reported. */
+    private boolean isWanted(PastEntry entry) {
+        return only.isEmpty()
+                || (entry.status() == PastEntry.Status.DENIED ? towardsOnly : only).contains(entry.path());
     }
 
     private boolean isExcepted(ZnodePath path) {
@@ -207,7 +235,7 @@ public final class RevertPlanner {
     /** @throws RevertException if a znode cannot be restored */
     public RevertPlan plan(LongFunction<String> timeFormat) {
         requireComplete(timeFormat);
-        if (deletedUpTo != null) {
+        if (deletedUpTo != null && only.isEmpty()) {
             dropLaterDeletes(deletedUpTo);
         }
         nodes.descendingMap().values().forEach(this::findDeletable);
@@ -253,7 +281,10 @@ public final class RevertPlanner {
             node.blocked = "an ephemeral znode is in its place";
         } else if (now == null && node.skipped != null) {
             node.blocked = node.skipped;
-        } else if (now == null && (then == null || parent != null && parent.blocked != null)) {
+        } else if (now == null
+                && (then == null
+                        || absent.contains(node.entry.path().parent())
+                        || parent != null && parent.blocked != null)) {
             node.blocked = "its parent is not restored";
         }
         node.deletes = node.deletable

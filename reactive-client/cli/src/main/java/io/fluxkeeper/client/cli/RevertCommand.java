@@ -21,9 +21,13 @@ import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.revert.RevertPlan;
 import io.fluxkeeper.core.revert.RevertStep;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +53,11 @@ import reactor.core.publisher.Mono;
 final class RevertCommand extends ServiceCommand {
     private static final String REOPEN = "--reopen";
     private static final String OVERWRITE = "--overwrite";
+    private static final String ONLY = "--only";
+
+    /** Linux limits an argument to 128 KiB, and a script may pass the whole command to a shell as one. */
+    private static final int LIST_BYTES_MAX = 100_000;
+
     private static final String LEAVE_OUT = "to restore the rest, add --except PATH for each, or --partial";
 
     /** The mutually exclusive answers to the preview. */
@@ -106,8 +115,16 @@ final class RevertCommand extends ServiceCommand {
     private List<ZnodePath> except = new ArrayList<>();
 
     @Option(
-            names = "--partial",
+            names = ONLY,
             order = 9,
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "Restore just this znode, without its descendants. May be repeated.")
+    private List<ZnodePath> only = new ArrayList<>();
+
+    @Option(
+            names = "--partial",
+            order = 10,
             description = "Leave out the znodes whose past is missing or closed, or that change meanwhile.")
     private boolean partial;
 
@@ -143,6 +160,7 @@ final class RevertCommand extends ServiceCommand {
         }
         try {
             PlannedRevert.requireInside(path, except);
+            PlannedRevert.requireOnlyInside(path, only);
             deletion = range == null ? null : Deletion.parse(range);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);
@@ -203,7 +221,7 @@ final class RevertCommand extends ServiceCommand {
         return ProgressReport.await(
                 service,
                 environment().console(),
-                plan(client, new RevertOptions(reopen, partial, except, read::set, overwrite)),
+                plan(client, new RevertOptions(reopen, partial, except, read::set, overwrite, only)),
                 () -> "planning: " + read + " znodes so far");
     }
 
@@ -293,23 +311,38 @@ final class RevertCommand extends ServiceCommand {
         return Cli.REFUSED;
     }
 
-    /** Prints the command for the smallest subtree that has all the left-out znodes that an option restores. */
+    /** Prints the command for the left-out znodes that an option restores. */
     private void printRemedy(Revert revert) {
         List<LeftOut> restorable = revert.leftOutReasons().stream()
                 .filter(left -> left.needsOverwrite() || left.needsReopen())
                 .toList();
-        if (restorable.isEmpty()) {
-            return;
-        }
         List<ZnodePath> paths = restorable.stream().map(LeftOut::path).toList();
-        ZnodePath top = paths.get(0);
-        while (!paths.stream().allMatch(top::contains)) {
-            top = Objects.requireNonNull(top.parent());
-        }
-        printCommand(
+        printCommandsFor(
+                paths,
                 "to restore "
                         + (paths.size() < revert.leftOut().size() ? RevertPlan.names(paths) : "what was left out"),
-                command(top, revert.at(), reopen || restorable.stream().anyMatch(LeftOut::needsReopen), undelete));
+                revert.at(),
+                reopen || restorable.stream().anyMatch(LeftOut::needsReopen));
+    }
+
+    /** Names each znode, because by the time the user runs the command, any other may differ for a good reason. */
+    private void printCommandsFor(Collection<ZnodePath> paths, String purpose, PointInTime point, boolean reopens) {
+        List<List<ZnodePath>> parts = new ArrayList<>();
+        int bytes = 0;
+        for (ZnodePath each : paths) {
+            int more = (" " + ONLY + " " + PrintedCommand.quote(each.value())).getBytes(StandardCharsets.UTF_8).length;
+            if (parts.isEmpty() || bytes + more > LIST_BYTES_MAX) {
+                parts.add(new ArrayList<>());
+                bytes = 0;
+            }
+            parts.get(parts.size() - 1).add(each);
+            bytes += more;
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            printCommand(
+                    purpose + (parts.size() == 1 ? "" : " (part " + (i + 1) + " of " + parts.size() + ")"),
+                    command(point, options(reopens, List.of(), parts.get(i)), undelete));
+        }
     }
 
     private void printPreview(BlockingClient service, Revert revert) throws InterruptedException {
@@ -320,10 +353,12 @@ final class RevertCommand extends ServiceCommand {
             }
             PastEntries.requireExists(service, path);
             print(
-                    () -> undelete
-                            ? "Nothing to revert: no znode of that deletion is missing."
-                            : "Nothing to revert: " + path + " is as it was at " + PastPoint.describe(revert.at())
-                                    + ".",
+                    () -> !only.isEmpty()
+                            ? "Nothing to revert at " + RevertPlan.names(only) + "."
+                            : undelete
+                                    ? "Nothing to revert: no znode of that deletion is missing."
+                                    : "Nothing to revert: " + path + " is as it was at "
+                                            + PastPoint.describe(revert.at()) + ".",
                     preview::json);
             return;
         }
@@ -373,12 +408,15 @@ final class RevertCommand extends ServiceCommand {
     private int apply(BlockingClient service, Revert revert, Zxid previewed) throws InterruptedException {
         // If the first transaction gets no response, the state that the preview saw is the one to go back to.
         AtomicReference<Revert.Progress> progress = new AtomicReference<>(new Revert.Progress(0, previewed));
+        Set<ZnodePath> changed = new ConcurrentSkipListSet<>();
         Revert.Progress done;
         try {
             done = ProgressReport.await(
                     service,
                     environment().console(),
-                    revert.applyWithProgress().doOnNext(progress::set).last(),
+                    revert.applyWithProgress(changed::add)
+                            .doOnNext(progress::set)
+                            .last(),
                     () -> "reverting: " + Objects.requireNonNull(progress.get()).applied() + " of "
                             + revert.transactions() + " transactions");
         } catch (InterruptedException | RuntimeException failure) {
@@ -386,7 +424,7 @@ final class RevertCommand extends ServiceCommand {
             Revert.Progress reached = Objects.requireNonNull(progress.get());
             if (failure instanceof BadVersionException && partial) {
                 exitCode(revert);
-                printCommand("to restore the changed znodes too", command(path, revert.at(), reopen, undelete));
+                printCommandsFor(changed, "to restore the changed znodes too", revert.at(), reopen);
                 printCommand("to undo this", undoCommand(revert, PointInTime.of(reached.before())));
                 return code;
             } else if (failure instanceof BadVersionException) {
@@ -441,27 +479,28 @@ final class RevertCommand extends ServiceCommand {
     private String undoCommand(Revert revert, PointInTime before) {
         boolean replacesAcl =
                 revert.steps().stream().anyMatch(step -> step.acl() || step.action() == RevertStep.Action.REPLACE);
-        return PrintedCommand.revert(environment(), path, before, options(path, reopen || replacesAcl));
+        return PrintedCommand.revert(environment(), path, before, options(reopen || replacesAcl, except, only));
     }
 
     private String command(PointInTime point, String... more) {
-        return command(path, point, reopen, overwrite, more);
+        return command(point, options(reopen, except, only), overwrite, more);
     }
 
-    private String command(ZnodePath top, PointInTime point, boolean reopens, boolean overwrites, String... more) {
-        List<String> options = options(top, reopens);
+    private String command(PointInTime point, List<String> given, boolean overwrites, String... more) {
+        List<String> options = new ArrayList<>(given);
         if (overwrites) {
             options.add(OVERWRITE);
         }
         options.addAll(List.of(more));
         return deletion == null
-                ? PrintedCommand.revert(environment(), top, point, options)
-                : PrintedCommand.revert(environment(), top, Timeline.options(deletion), options);
+                ? PrintedCommand.revert(environment(), path, point, options)
+                : PrintedCommand.revert(environment(), path, Timeline.options(deletion), options);
     }
 
-    private List<String> options(ZnodePath top, boolean reopens) {
+    private List<String> options(boolean reopens, List<ZnodePath> excepted, List<ZnodePath> named) {
         List<String> options = new ArrayList<>(reopens ? List.of(REOPEN) : List.of());
-        except.stream().filter(top::contains).forEach(each -> options.addAll(List.of("--except", each.value())));
+        excepted.forEach(each -> options.addAll(List.of("--except", each.value())));
+        named.forEach(each -> options.addAll(List.of(ONLY, each.value())));
         if (partial) {
             options.add("--partial");
         }

@@ -15,11 +15,15 @@ import io.fluxkeeper.server.operator.CommandLines;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -125,6 +129,144 @@ class UndeleteTest {
         assertThat(run(0, "export --acl /config/db").replaceAll(",\"sequence\":\\d+", ""))
                 .isEqualTo(before.replaceAll(",\"sequence\":\\d+", ""));
         assertThat(run(0, "get /config/other")).startsWith("newer");
+    }
+
+    @Test
+    void thePrintedCommandTouchesOnlyWhatWasLeftOut() {
+        List.of("a", "b", "written", "tightened", "equal", "jobs/1").forEach(name -> put("/later/" + name, "500"));
+        run(0, "setacl /later/a auth::cdrwa,world:anyone:rw");
+        run(0, "delete -r /later");
+        put("/later/a", "10");
+        run(0, "setacl /later/a auth::cdrwa");
+        put("/later/b", "10");
+        put("/later/equal", "500");
+        String remedy = remedy(run(1, "revert /later --undelete --yes"));
+        put("/later/b", "11");
+        put("/later/written", "newer");
+        put("/later/equal", "newer");
+        run(0, "setacl /later/tightened auth::cdrwa");
+        run(0, "delete /later/jobs/1");
+
+        run(0, remedy + " --yes");
+
+        assertThat(Stream.of("a", "b", "written", "equal").map(name -> get("/later/" + name)))
+                .containsExactly("500", "500", "newer", "newer");
+        assertThat(run(0, "getacl /later/tightened")).doesNotContain("anyone");
+        assertThat(peer.children("/later/jobs")).isEmpty();
+    }
+
+    @Test
+    void thePrintedCommandForAnAclKeepsTheLaterChangesBelowIt() {
+        long open = put("/above/child", "old");
+        run(0, "setacl /above auth::cdrwa");
+        String remedy = remedy(run(1, "revert /above --yes --to " + open));
+        put("/above/child", "newer");
+        run(0, "put /above/added newer");
+
+        run(0, remedy + " --yes");
+
+        assertThat(List.of(get("/above/child"), get("/above/added"))).containsOnly("newer");
+        run(2, "revert /above --to 1s --only /elsewhere");
+    }
+
+    @Test
+    void manyZnodesThatWereLeftOutGetSeveralCommands() {
+        List<String> paths = IntStream.range(0, 150)
+                .mapToObj(i -> "/many/" + "n".repeat(1_000) + i)
+                .toList();
+        put("/many/job", "");
+        paths.forEach(path -> put(path, "500"));
+        run(0, "delete -r /many");
+        paths.forEach(path -> put(path, "10"));
+        List<String> remedies = run(1, "revert /many --undelete --yes")
+                .lines()
+                .filter(line -> line.contains("to restore"))
+                .toList();
+        run(0, "delete /many/job");
+
+        remedies.forEach(line -> run(0, remedy(line) + " --yes"));
+
+        assertThat(peer.children("/many").size()).isEqualTo(paths.size());
+        assertThat(paths.stream().map(path -> client.raw().get(path).block(SOON).text()))
+                .containsOnly("500");
+        assertThat(remedies.size()).isEqualTo(2);
+    }
+
+    private static String get(String path) {
+        return run(0, "get --raw " + path).strip();
+    }
+
+    /** Expects a list of choices, and applies the range that begins earliest. */
+    private static void undeleteFromEarliestStart(String top) {
+        String choices = run(1, "revert " + top + " --undelete --yes");
+        assertThat(choices).contains("nothing was reverted", "may have begun earlier");
+        String range = choices.substring(choices.lastIndexOf("--deletion")).strip();
+        run(0, "revert " + top + " --undelete --yes --overwrite " + range);
+    }
+
+    @Test
+    void aFirstAttemptIsOfferedAlthoughAllItsZnodesWereDeletedAgain() {
+        List.of("a", "b", "c").forEach(name -> put("/retried/" + name, "500"));
+        client.raw().delete("/retried/a").block(SOON);
+        client.raw().delete("/retried/b").block(SOON);
+        put("/retried/a", "10");
+        put("/retried/b", "10");
+        run(0, "delete -r /retried");
+
+        undeleteFromEarliestStart("/retried");
+
+        assertThat(Stream.of("a", "b", "c").map(name -> get("/retried/" + name)))
+                .containsOnly("500");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"twice, 10, false", "thrice, 10 11, false", "often, 10 10 10 10, false", "back, 10, true"})
+    void aDefaultThatWasDeletedTooIsNotTakenForTheZnode(String name, String defaults, boolean existsAgain) {
+        String path = "/" + name + "/limit";
+        for (String value : ("500 " + defaults).split(" ", -1)) {
+            put(path, value);
+            run(0, "delete -r /" + name);
+        }
+        if (existsAgain) {
+            put(path, "10");
+        }
+
+        undeleteFromEarliestStart("/" + name);
+
+        assertThat(get(path)).isEqualTo("500");
+    }
+
+    @Test
+    void aZnodeThatDifferedOnlyInItsAclIsOfferedToo() {
+        put("/guarded", "500");
+        run(0, "setacl /guarded auth::cdrwa");
+        run(0, "delete /guarded");
+        put("/guarded", "500");
+        run(0, "delete /guarded");
+
+        undeleteFromEarliestStart("/guarded");
+
+        assertThat(run(0, "getacl /guarded")).doesNotContain("anyone");
+    }
+
+    @Test
+    void aNameThatComesAndGoesNeedsNoChoiceIfTheAnswerIsTheSame() {
+        for (int round = 0; round < 3; round++) {
+            put("/routine/flag", "on");
+            run(0, "delete -r /routine");
+        }
+        run(0, "revert /routine --undelete --yes");
+
+        for (int round = 0; round < 3; round++) {
+            put("/beside/lock", "owner " + round);
+            client.raw().delete("/beside/lock").block(SOON);
+        }
+        put("/beside/lock", "held");
+        put("/beside/limit", "500");
+        run(0, "delete /beside/limit");
+        run(0, "revert /beside --undelete --yes");
+
+        assertThat(List.of(get("/routine/flag"), get("/beside/limit"))).containsExactly("on", "500");
     }
 
     @Test
