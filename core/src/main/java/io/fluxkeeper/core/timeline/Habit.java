@@ -13,7 +13,7 @@ import java.util.Map;
 final class Habit {
     static final int REPEATS = 10;
 
-    /** The undo log keeps few of a busy znode's values, so these count as proof of the others. */
+    /** The undo log may keep few of a busy znode's values, so these count as proof of the others. */
     private static final int BUSY_REPEATS = 2;
 
     /** A transaction is unusual if it exceeds the usual size or lifetime by this factor. */
@@ -67,6 +67,8 @@ final class Habit {
     private void learnUninterrupted(List<Span> spans) {
         Span start = spans.get(0);
         long lifetimeMax = millisBetween(start, spans.get(spans.size() - 1)) / REPEATS;
+        // A reset beside a running worker also replaces young values of busy znodes, but it is soon over.
+        boolean lasting = lifetimeMax >= SECOND_MILLIS;
         Map<Long, Long> perSecond = new HashMap<>();
         for (Span span : spans) {
             if (span.lifetimeMillis() <= lifetimeMax && span.lifetimeMillis() < millisBetween(start, span)) {
@@ -74,7 +76,7 @@ final class Habit {
                 lifetimes.add(second, span.lifetimeMillis());
                 sizes.add(second, span.size());
                 perSecond.merge(second, (long) span.count(), Long::sum);
-                if (span.busy()) {
+                if (span.busy() && lasting) {
                     busy.add(second, 0);
                 }
             }

@@ -129,7 +129,7 @@ public final class TimelineScan implements UndoScan {
     @Override
     public @Nullable UndoBlock nextBlock() {
         for (UndoBlock block : log.blocksAfter(lastQueued)) {
-            if (block.tier != Tier.FLEETING_VALUES && scanned.test(block.label)) {
+            if (scanned.test(block.label)) {
                 unread.add(block);
             }
         }
@@ -166,10 +166,7 @@ public final class TimelineScan implements UndoScan {
             long zxid = records.replaced().zxid();
             newest = repeated ? newest : Math.max(newest, zxid);
             boolean inside = PastRange.isAtOrBelow(path, top);
-            if (zxid <= horizon
-                    || zxid > newest
-                    || records.tier() == Tier.FLEETING_VALUES
-                    || !inside && !PastRange.isAtOrBelow(top, path)) {
+            if (zxid <= horizon || zxid > newest || !inside && !PastRange.isAtOrBelow(top, path)) {
                 continue;
             }
             Znode znode = records.znode();

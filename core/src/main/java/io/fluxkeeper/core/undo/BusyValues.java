@@ -6,7 +6,6 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.tree.Znode;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which values of busy znodes are recorded, from {@link SemanticsVersion#FAIR_BUSY_VALUES} on. A value that another session
@@ -38,18 +37,14 @@ final class BusyValues {
         znodes.startMinute();
     }
 
-    /** Returns the tier in which to record the value; null to leave it out. */
-    @Nullable Tier admit(String path, Znode overwritten, SessionId session, long zxid) {
+    /** Whether to record the value. A session's first one of a minute is free, so that a single reset always fits. */
+    boolean admit(String path, Znode overwritten, SessionId session, long zxid) {
         long weight = Room.weightOf(path, overwritten);
-        if (!writers.replacesOwn(path, overwritten, session, zxid)) {
-            if (sessions.register(session.value())) {
-                return Tier.BRIEF_VALUES; // unlike a fleeting value, this one shows in the timeline
-            }
-            if (sessions.admit(session.value(), weight)) {
-                return Tier.FLEETING_VALUES;
-            }
+        if (!writers.replacesOwn(path, overwritten, session, zxid)
+                && (sessions.register(session.value()) || sessions.admit(session.value(), weight))) {
+            return true;
         }
-        return znodes.admit(path.hashCode(), weight) ? Tier.FLEETING_VALUES : null;
+        return znodes.admit(path.hashCode(), weight);
     }
 
     void restore(String key, BinaryReader in) {

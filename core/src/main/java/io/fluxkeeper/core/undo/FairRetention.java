@@ -48,9 +48,10 @@ final class FairRetention implements Retention {
 
     @Override
     public @Nullable Tier admit(String path, Znode overwritten, Tier tier, Moment now, SessionId session) {
-        return tier == Tier.FLEETING_VALUES
-                ? busy.admit(path, overwritten, session, now.zxid())
-                : tiered.admit(path, overwritten, tier, now, session);
+        if (tier != Tier.FLEETING_VALUES) {
+            return tiered.admit(path, overwritten, tier, now, session);
+        }
+        return busy.admit(path, overwritten, session, now.zxid()) ? tier : null;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,24 @@ class BusyValuesTest {
                         .summary()
                         .events())
                 .anyMatch(event -> event.first().equals(reset.zxid()));
+    }
+
+    /** Otherwise a full log would keep a part of the reset, and the timeline would show that part as the whole. */
+    @Test
+    void allValuesOfAResetAreInOneTier() {
+        SessionId consumer = peer.store.open();
+        IntStream.range(0, 300).forEach(i -> put(consumer, "/offsets/" + i % 3, "7"));
+        long before = peer.store.zxid.value();
+        SessionId operator = peer.store.open();
+        IntStream.range(0, 3).forEach(i -> put(operator, "/offsets/" + i, "0"));
+
+        List<Tier> tiers = new ArrayList<>();
+        for (UndoRecords records = peer.log().openRecords(); records.next(); ) {
+            if (records.replaced().zxid() > before) {
+                tiers.add(records.tier());
+            }
+        }
+        assertThat(tiers).hasSize(3).containsOnly(Tier.FLEETING_VALUES);
     }
 
     @Test

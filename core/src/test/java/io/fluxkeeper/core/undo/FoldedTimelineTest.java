@@ -222,6 +222,52 @@ class FoldedTimelineTest {
         assertThat(events.get(0).count()).isEqualTo(1_501);
     }
 
+    /** The workers take turns, so each replaces the values of the one before. */
+    private IntConsumer committing(int workers) {
+        List<Client> clients = IntStream.range(0, workers)
+                .mapToObj(i -> new Client("10.0.0.1"))
+                .toList();
+        return step -> clients.get(step / OFFSETS % workers).write(put("/app/offsets/p" + step % OFFSETS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, false", "2, true"})
+    void aResetOfBusyOffsetsIsOneRowThatCoversThemAll(int workers, boolean meanwhile) {
+        IntConsumer work = committing(workers);
+        run(15_000, 6, work);
+        Client operator = new Client("10.0.0.2");
+        Zxid good = peer.store.zxid;
+        for (int i = 0; i < OFFSETS; i++) {
+            operator.write(put("/app/offsets/p" + i));
+            peer.store.timeMillis += 100;
+            if (meanwhile) {
+                IntStream.range(0, workers * OFFSETS).forEach(work);
+            }
+        }
+
+        List<PastEvent> events = timeline("/", TimelineQuery.FOLDED).events();
+        assertThat(lines(events))
+                .containsExactly("/app/offsets 30 changed by 10.0.0.2", "/app/offsets steadily changed by 10.0.0.1");
+        assertThat(events.get(0).before().zxid()).isEqualTo(good);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 15000", "2, 15000", "2, 200000"})
+    void workersAreSteadyFromTheirFirstWriteOn(int workers, long millis) {
+        run(millis, 4, committing(workers));
+
+        assertThat(rows()).containsExactly("/app/offsets steadily changed by 10.0.0.1");
+    }
+
+    @Test
+    void workersThatUseUpEachMinutesAllowanceAtOnceAreSteady() {
+        List<Client> workers = List.of(new Client("10.0.0.1"), new Client("10.0.0.1"));
+        Operation write = new RecipeOperation.Put(ZnodePath.of("/app/state"), new byte[500_000]);
+        run(150_000, 100, step -> workers.get(step % 2).write(write));
+
+        assertThat(rows()).containsExactly("/app/state steadily changed by 10.0.0.1");
+    }
+
     @Test
     void anotherSessionThatDeletesOneJobStandsOut() {
         Client consumer = new Client("127.0.0.1");
