@@ -9,6 +9,7 @@ import io.fluxkeeper.core.consensus.membership.VoterTracker;
 import io.fluxkeeper.core.value.BlobSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,14 @@ public interface AtomicBroadcast {
      */
     default boolean hasDiskReserve() {
         return hasDiskSpace();
+    }
+
+    /**
+     * The highest value that all members of some quorum reach, among this leader and its connected followers. Negative if there is no such
+     * quorum.
+     */
+    default long highestOfQuorum(ToLongFunction<PeerId> value) {
+        return -1;
     }
 
     /** Tells consensus whether the state store lags so far behind the log that the replica has to wait for it. */

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ public interface Leadership extends PeerRole {
     boolean hasDiskSpace();
 
     boolean hasDiskReserve();
+
+    long highestOfQuorum(ToLongFunction<PeerId> value);
 
     /**
      * Appends the payload to the log and returns its zxid. If the epoch has run out of zxids, steps down and returns

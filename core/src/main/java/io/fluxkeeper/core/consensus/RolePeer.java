@@ -16,6 +16,7 @@ import io.fluxkeeper.core.value.BlobSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,6 +206,12 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final boolean hasDiskSpace() {
         Leadership leading = leadership();
         return leading == null ? !peer.isDiskLow() : leading.hasDiskSpace();
+    }
+
+    @Override
+    public final long highestOfQuorum(ToLongFunction<PeerId> value) {
+        Leadership leading = leadership();
+        return leading == null ? -1 : leading.highestOfQuorum(value);
     }
 
     @Override

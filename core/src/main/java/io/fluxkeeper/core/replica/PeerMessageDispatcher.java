@@ -87,7 +87,7 @@ final class PeerMessageDispatcher implements ReplicaMessage.Handler {
     @Override
     public void onUndoBudget(PeerId from, long link, UndoBudget message) {
         if (isForThisLeader(message)) {
-            trimmer.onRequest(from, message.bytesMax());
+            trimmer.onRequest(from, message);
         }
     }
 

@@ -210,7 +210,7 @@ public final class Replica {
         evictor = new StallEvictor(context, attachments, watches);
         SpaceReclaimer reclaimer = new SpaceReclaimer(context, sequencer);
         UndoTrimmer trimmer = new UndoTrimmer(context, reclaimer, versions);
-        undoBudget = new UndoDiskBudget(context, trimmer::request, () -> {
+        undoBudget = new UndoDiskBudget(context, trimmer, () -> {
             checkpointer.flushAll(effects);
             effects.add(new ReplicaEffect.RecoverSpace());
         });

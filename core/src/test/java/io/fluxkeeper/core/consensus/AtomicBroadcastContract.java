@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -383,6 +384,21 @@ public abstract class AtomicBroadcastContract {
 
         cluster.settle();
         assertThat(leader.broadcast().availability()).isEqualTo(Availability.READY);
+    }
+
+    @Test
+    void onlyConnectedFollowersCountTowardsAQuorumsValue() {
+        BroadcastCluster cluster = serving(3);
+        BroadcastHost leader = cluster.leader();
+        List<BroadcastHost> followers = cluster.followers();
+        ToLongFunction<PeerId> value = id -> id.equals(followers.get(0).id()) ? 5 : 9;
+        assertThat(leader.broadcast().highestOfQuorum(value)).isEqualTo(9);
+        assertThat(followers.get(0).broadcast().highestOfQuorum(value)).isNegative();
+
+        cluster.crash(followers.get(1));
+        cluster.ticks(2 * PING_TICKS);
+
+        assertThat(leader.broadcast().highestOfQuorum(value)).isEqualTo(5);
     }
 
     @Test

@@ -41,6 +41,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One replica on a scripted broadcast: the test decides when an entry is delivered and which peer leads. */
@@ -406,6 +407,15 @@ public final class ReplicaHarness {
         @Override
         public boolean hasDiskSpace() {
             return diskRoom;
+        }
+
+        @Override
+        public long highestOfQuorum(ToLongFunction<PeerId> value) {
+            return voterSets.stream()
+                    .map(set -> set.peers().stream().mapToLong(value).sorted().toArray())
+                    .mapToLong(values -> values[(values.length - 1) / 2])
+                    .min()
+                    .orElse(-1);
         }
 
         @Override

@@ -33,6 +33,8 @@ import java.util.function.BooleanSupplier;
 final class FillingDisks {
     static final long UNDO_BYTES_MAX = 2 << 20;
     private static final String KEEPS_THE_REST = "the past gives way in steps";
+    private static final String MINORITY_COSTS_NOTHING = "a minority costs no past";
+    private static final String MINORITY_STOPS_GROWTH = "a minority stops the growth";
 
     /** Enough for a restarted peer to catch up without a snapshot, for which a full disk has no room. */
     static final int HISTORY_ENTRIES = 80;
@@ -56,6 +58,10 @@ final class FillingDisks {
         GROWING_TREE,
         /** The same, but only one voter has a small disk. */
         ONE_SMALL_DISK,
+        /** The same, but all voters except the first leader have one. */
+        SMALL_FOLLOWERS,
+        /** Another program takes much of one follower's disk in one step. */
+        ONE_SHORT_FOLLOWER,
         /** Another program takes more and more. */
         NEIGHBOUR,
         /** Another program takes so much in one step that writes stop, and in some runs deletes too. */
@@ -65,6 +71,10 @@ final class FillingDisks {
     /** A disk whose size is limited. */
     private static final class Volume {
         long capacity;
+
+        /** If positive, another program keeps the free space at this amount. */
+        long freeBytes;
+
         int incarnation;
         DiskSpaceLevel level = DiskSpaceLevel.PLENTY;
     }
@@ -111,9 +121,19 @@ final class FillingDisks {
         deadline = simulation.tick() + TICKS_MAX;
         runUntil(() -> undoBytes() >= PAST_BYTES, this::churn);
         List<SimulatedPeer> peers = simulation.peers();
-        (cause == Cause.ONE_SMALL_DISK ? List.of(anyPeer()) : peers).forEach(peer -> limit(peer, AMPLE_BYTES));
+        runUntil(this::isSettled, this::tick);
+        List<SimulatedPeer> followers =
+                peers.stream().filter(peer -> !leads(peer)).toList();
+        List<SimulatedPeer> limited = switch (cause) {
+            case ONE_SMALL_DISK -> List.of(anyPeer());
+            case SMALL_FOLLOWERS -> followers.isEmpty() ? peers : followers;
+            case ONE_SHORT_FOLLOWER -> List.of();
+            case GROWING_TREE, NEIGHBOUR, SUDDEN_NEIGHBOUR -> peers;
+        };
+        limited.forEach(peer -> limit(peer, AMPLE_BYTES));
         switch (cause) {
-            case GROWING_TREE, ONE_SMALL_DISK -> runUntil(() -> exhausted, () -> disturb(this::grow));
+            case GROWING_TREE, ONE_SMALL_DISK, SMALL_FOLLOWERS -> runUntil(() -> exhausted, () -> disturb(this::grow));
+            case ONE_SHORT_FOLLOWER -> followers.stream().skip(1).findFirst().ifPresent(this::fillOnly);
             case NEIGHBOUR -> runUntil(() -> exhausted, () -> disturb(this::churnBesideANeighbour));
             case SUDDEN_NEIGHBOUR -> fillAtOnce();
         }
@@ -137,6 +157,37 @@ final class FillingDisks {
         runUntil(() -> exhausted || acknowledged > before + 20, this::churn);
     }
 
+    /** The other peers form a quorum. */
+    private void fillOnly(SimulatedPeer follower) {
+        long before = undoBytes();
+        limit(follower, 0);
+        volumes.get(follower.id).freeBytes = FREE_BYTES_MIN * 3 / 2;
+        long later = simulation.tick() + RECOVERY_TICKS;
+        runUntil(() -> simulation.tick() >= later, this::tick);
+        if (undoBytes() < before) {
+            throw new Violation(MINORITY_COSTS_NOTHING, "only %s of %s bytes are left", undoBytes(), before);
+        }
+        for (int i = 0; i < FREE_BYTES_MIN / VALUE_BYTES && !exhausted; i++) {
+            churn();
+        }
+        if (undoBytes() > before + FREE_BYTES_MIN / 2) {
+            throw new Violation(MINORITY_STOPS_GROWTH, "the log grew from %s to %s bytes", before, undoBytes());
+        }
+    }
+
+    private static boolean leads(SimulatedPeer peer) {
+        return peer.view().status().role() == Role.LEADING;
+    }
+
+    /** Whether writes need a disk that is short of space, because it is the leader's or the others form no quorum. */
+    private boolean writesDependOn(SimulatedPeer shortPeer) {
+        long ample = simulation.peersUp().stream()
+                .map(peer -> volumes.get(peer.id))
+                .filter(volume -> volume == null || volume.level == DiskSpaceLevel.PLENTY)
+                .count();
+        return leads(shortPeer) || ample <= simulation.peers().size() / 2;
+    }
+
     private void runUntil(BooleanSupplier done, Runnable step) {
         while (!done.getAsBoolean()) {
             step.run();
@@ -150,10 +201,17 @@ final class FillingDisks {
     private void disturb(Runnable step) {
         if (random.nextInt(LEADER_CHANGE_ONE_IN) == 0 && isSettled()) {
             simulation.peers().stream()
-                    .filter(peer -> peer.view().status().role() == Role.LEADING)
+                    .filter(FillingDisks::leads)
                     .forEach(leader -> simulation.faults().crash(leader.id, false));
+            if (volumes.size() == 1 && !volumes.keySet().stream().allMatch(this::isDown)) {
+                checker.filledAtOnce(simulation.tick() + RECOVERY_TICKS);
+            }
         }
         step.run();
+    }
+
+    private boolean isDown(PeerId id) {
+        return simulation.peersUp().stream().noneMatch(peer -> peer.id.equals(id));
     }
 
     private boolean isSettled() {
@@ -244,7 +302,7 @@ final class FillingDisks {
             volume.incarnation = peer.incarnation();
             volume.level = DiskSpaceLevel.PLENTY;
         }
-        long free = Math.max(0, volume.capacity - fileBytes(peer));
+        long free = volume.freeBytes > 0 ? volume.freeBytes : Math.max(0, volume.capacity - fileBytes(peer));
         peer.disk().files().setFreeBytes(free);
         peer.event(free, () -> "has " + free + " bytes free, and " + peer.undoBytes() + " in its undo log");
         peer.take(new ReplicaInput.FreeSpace(free, FREE_BYTES_MIN));
@@ -254,7 +312,9 @@ final class FillingDisks {
             peer.take(new ReplicaInput.DiskSpace(level));
         }
         if (level != DiskSpaceLevel.PLENTY) {
-            checker.shortOfSpace(peer.id, undoBytes(), simulation.tick());
+            if (writesDependOn(peer)) {
+                checker.shortOfSpace(peer.id, undoBytes(), simulation.tick());
+            }
             // The others still form a quorum, so no write will be refused.
             exhausted |= volumes.size() == 1;
         }

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.value.BlobSource;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps a broadcast so that the checkers see delivered entries, snapshots and read indexes before the replica does. */
@@ -61,6 +62,11 @@ final class ObservedBroadcast implements AtomicBroadcast {
     @Override
     public boolean hasDiskSpace() {
         return observed.hasDiskSpace();
+    }
+
+    @Override
+    public long highestOfQuorum(ToLongFunction<PeerId> value) {
+        return observed.highestOfQuorum(value);
     }
 
     @Override

@@ -339,6 +339,11 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     @Override
+    public final long highestOfQuorum(ToLongFunction<PeerId> value) {
+        return quorumHighest(follower -> value.applyAsLong(follower.id()), value.applyAsLong(peer.self()));
+    }
+
+    @Override
     public final boolean hasDiskReserve() {
         return !health.isDiskFull() && isQuorum(each -> !health.of(each.id()).diskFull());
     }

@@ -134,8 +134,12 @@ public sealed interface ReplicaMessage extends PeerMessage {
         }
     }
 
-    /** Follower to leader: the follower's disk can afford an undo log of at most this weight. */
-    record UndoBudget(long epoch, long bytesMax) implements ReplicaMessage {
+    /**
+     * Follower to leader: the follower's disk can afford an undo log of at most this weight.
+     *
+     * @param ceiling the weight at which the log should stop growing, even if a quorum affords more
+     */
+    record UndoBudget(long epoch, long bytesMax, long ceiling) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
             handler.onUndoBudget(from, link, this);

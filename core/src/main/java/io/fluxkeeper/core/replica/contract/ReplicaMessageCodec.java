@@ -70,6 +70,7 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
             out.writeLong(m.digest());
         } else if (message instanceof UndoBudget m) {
             out.writeByte(UNDO_BUDGET).writeLong(m.epoch()).writeLong(m.bytesMax());
+            out.writeLong(m.ceiling());
         } else {
             return false;
         }
@@ -91,7 +92,7 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
             case READ_INDEX_RESPONSE -> new ReadIndexResponse(epoch, number, zxid(in));
             case DIGEST_REPORT -> new DigestReport(epoch, zxid(number), in.readLong());
             case DIGEST_MISMATCH -> new DigestMismatch(epoch, zxid(number), in.readLong());
-            case UNDO_BUDGET -> new UndoBudget(epoch, number);
+            case UNDO_BUDGET -> new UndoBudget(epoch, number, in.readLong());
             default -> throw new MalformedBytesException("unknown replica message tag " + tag);
         };
     }

@@ -5,7 +5,6 @@ import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.undo.UndoLog;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +22,14 @@ public final class UndoDiskBudget implements ReplicaProcessor {
     /** Drops are logged as long as this fraction of {@code journal.freeBytesMin} is free. */
     private static final int LAST_RESERVE_DIVISOR = 8;
 
+    /**
+     * During a shortage that no quorum shares, the log may still grow by this fraction of {@code journal.freeBytesMin}. Without that, the
+     * next write would cost the oldest block.
+     */
+    private static final int GROWTH_DIVISOR = 4;
+
+    private static final long NO_CEILING = -1;
+
     /** The first measurement that arrives after the store's report may have been taken before it. */
     private static final int MEASUREMENTS_AFTER_RECOVERY = 2;
 
@@ -30,7 +37,7 @@ public final class UndoDiskBudget implements ReplicaProcessor {
     static final int SHORT_MILLIS = 3_600_000;
 
     private final ReplicaContext context;
-    private final LongConsumer shrinkTo;
+    private final UndoTrimmer trimmer;
     private final Runnable recoverSpace;
 
     private ReplicaInput.@Nullable FreeSpace disk;
@@ -43,14 +50,14 @@ public final class UndoDiskBudget implements ReplicaProcessor {
     private boolean recovering;
     private int measurementsAwaited;
     private long shortUntilTick;
+    private long ceiling = NO_CEILING;
 
     /**
-     * @param shrinkTo asks the leader to shrink the log to a weight
      * @param recoverSpace makes the store return the space of all that has been dropped, and call {@link #onSpaceRecovered}
      */
-    public UndoDiskBudget(ReplicaContext context, LongConsumer shrinkTo, Runnable recoverSpace) {
+    public UndoDiskBudget(ReplicaContext context, UndoTrimmer trimmer, Runnable recoverSpace) {
         this.context = context;
-        this.shrinkTo = shrinkTo;
+        this.trimmer = trimmer;
         this.recoverSpace = recoverSpace;
     }
 
@@ -85,12 +92,12 @@ public final class UndoDiskBudget implements ReplicaProcessor {
         // missing headroom.
         boolean affordsAnyDelete = headroom >= minimum || log.weight() + headroom >= minimum + minimum / SLACK_DIVISOR;
         context.affordableDeleteBytes = affordsAnyDelete ? null : Math.max(0, headroom - headroom / SLACK_DIVISOR);
-        // A peer that cannot log the drops would gain nothing from them.
-        if (headroom >= minimum || !canLogDrops(measured)) {
+        if (headroom >= minimum) {
+            ceiling = NO_CEILING;
             return;
         }
         long pendingBytes = log.givenUpBytes() - recoveredBytes;
-        if (pendingBytes > 0 && !recovering) {
+        if (pendingBytes > 0 && !recovering && canLogDrops(measured)) {
             recovering = true;
             requestedBytes = log.givenUpBytes();
             recoverSpace.run();
@@ -101,7 +108,8 @@ public final class UndoDiskBudget implements ReplicaProcessor {
             shortUntilTick = context.tick + context.ticksOf(SHORT_MILLIS);
         }
         if (log.weight() > affordable && log.canGiveUp()) {
-            shrinkTo.accept(affordable - Math.min(affordable, minimum) / SLACK_DIVISOR);
+            ceiling = ceiling == NO_CEILING ? log.weight() + minimum / GROWTH_DIVISOR : ceiling;
+            trimmer.request(affordable - Math.min(affordable, minimum) / SLACK_DIVISOR, ceiling);
         }
     }
 

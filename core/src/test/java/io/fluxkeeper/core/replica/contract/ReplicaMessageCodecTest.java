@@ -26,7 +26,7 @@ class ReplicaMessageCodecTest {
             new ReplicaMessage.ReadIndexResponse(3, 12, Zxid.of(3, 40)),
             new ReplicaMessage.DigestReport(3, Zxid.of(3, 128), -5),
             new ReplicaMessage.DigestMismatch(3, Zxid.of(3, 128), 5),
-            new ReplicaMessage.UndoBudget(3, 1 << 20));
+            new ReplicaMessage.UndoBudget(3, 1 << 20, 5 << 20));
 
     private final ReplicaMessageCodec codec = new ReplicaMessageCodec();
 

@@ -35,6 +35,8 @@ class UndoDiskBudgetTest {
     private static final long MIB = 1 << 20;
     private static final int ZNODES = 100;
     private static final int POINTS = 7;
+    private static final PeerId THIRD = new PeerId(3);
+    private static final long THIRD_LINK = 8;
 
     private final List<PointInTime> points = new ArrayList<>();
     private ReplicaHarness peer = new ReplicaHarness();
@@ -174,7 +176,7 @@ class UndoDiskBudgetTest {
     void onlyAVotersRequestCounts() {
         start(SemanticsVersion.known(), 2);
         long before = logMib();
-        ReplicaInput request = peer.from(new ReplicaMessage.UndoBudget(ReplicaHarness.EPOCH, 50 * MIB));
+        ReplicaInput request = peer.from(new ReplicaMessage.UndoBudget(ReplicaHarness.EPOCH, 50 * MIB, 500 * MIB));
 
         hasVoters(Set.of(ReplicaHarness.SELF));
         peer.drain(request);
@@ -188,8 +190,94 @@ class UndoDiskBudgetTest {
     }
 
     private void hasVoters(Set<PeerId> voters) {
-        peer.hasVoters(
-                List.of(VoterSet.initial(voters)), new TreeSet<>(Set.of(ReplicaHarness.SELF, ReplicaHarness.OTHER)));
+        Set<PeerId> members = new TreeSet<>(voters);
+        members.add(ReplicaHarness.OTHER);
+        peer.hasVoters(List.of(VoterSet.initial(voters)), new TreeSet<>(members));
+    }
+
+    private void startWithThreeVoters() {
+        start(SemanticsVersion.known(), 2);
+        hasVoters(Set.of(ReplicaHarness.SELF, ReplicaHarness.OTHER, THIRD));
+        peer.consensus(new Input.LinkUp(THIRD, THIRD_LINK, SemanticsVersion.known()));
+    }
+
+    private static ReplicaMessage budget(long mib, long ceilingMib) {
+        return new ReplicaMessage.UndoBudget(ReplicaHarness.EPOCH, mib * MIB, ceilingMib * MIB);
+    }
+
+    @Test
+    void oneFollowerOfThreeCostsNoPastButStopsTheLogsGrowth() {
+        startWithThreeVoters();
+        long before = logMib();
+        ReplicaInput request = peer.from(budget(0, before + 20));
+        peer.drain(request);
+        settle();
+        assertThat(logMib()).isEqualTo(before);
+
+        for (int i = 0; i < 50; i++) {
+            write(new Operation.Delete(ZnodePath.of("/app/" + i), Operation.ANY_VERSION));
+            peer.drain(request).ticks(1).deliverAll();
+        }
+
+        assertThat(logMib()).isBetween(before + 15, before + 20);
+    }
+
+    @Test
+    void anOutdatedCeilingCostsNoPast() {
+        startWithThreeVoters();
+        long before = logMib();
+
+        peer.drain(peer.from(budget(0, 10)));
+        settle();
+
+        assertThat(logMib()).isEqualTo(before);
+    }
+
+    @Test
+    void ofTwoShortFollowersTheOneWithMoreSpaceDecidesUnlessItsRequestHasLapsed() {
+        startWithThreeVoters();
+        long before = logMib();
+        ReplicaInput third = new ReplicaInput.Consensus(new Input.Received(THIRD, THIRD_LINK, budget(50, 500)));
+        peer.drain(third);
+        settle();
+        peer.drain(peer.from(budget(0, 500))).ticks(2).deliverAll();
+        assertThat(logMib()).isEqualTo(before);
+
+        peer.drain(third);
+        settle();
+
+        assertThat(logMib()).isBetween(45L, 50L);
+    }
+
+    @Test
+    void theLeadersOwnDiskDecidesAloneAndDropsAreLoggedOnceAMinute() {
+        startWithThreeVoters();
+        peer.forgetEffects();
+
+        measure(380);
+        measure(330);
+        peer.drain(new ReplicaInput.SpaceRecovered());
+        measure(320);
+        measure(320);
+
+        assertThat(logMib()).isLessThanOrEqualTo(4);
+        assertThat(peer.asked(ReplicaEffect.Warning.class))
+                .singleElement()
+                .matches(warning ->
+                        warning.message().startsWith("Dropping the oldest past: disk space is short on peer 1."));
+    }
+
+    /** Without a request, the leader would count on this follower for its quorum. */
+    @Test
+    void aFollowerWithAlmostNothingFreeStillReportsItsShortage() {
+        start(SemanticsVersion.known(), 2);
+        long weight = peer.replica.undoBytes();
+        peer.looks().follows();
+
+        measure(10);
+
+        assertThat(peer.told(ReplicaMessage.UndoBudget.class))
+                .contains(new ReplicaMessage.UndoBudget(ReplicaHarness.EPOCH, 0, weight + 64 * MIB));
     }
 
     @Test

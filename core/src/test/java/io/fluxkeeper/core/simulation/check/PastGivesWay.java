@@ -2,7 +2,10 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 
-/** No write is refused for lack of space, and no voter runs short of it, while the undo log holds something that could go. */
+/**
+ * No write is refused for lack of space, and no voter that writes depend on runs short of it, while the undo log holds something that could
+ * go. Writes depend on the leader and on any quorum. Another voter's shortage refuses no write, so it must not cost the past.
+ */
 public final class PastGivesWay {
     public static final String NAME = "the past gives way";
 
@@ -17,7 +20,10 @@ public final class PastGivesWay {
         remainderBytes = undoBytesMax / REMAINDER_DIVISOR + inFlightBytes;
     }
 
-    /** Another program has taken the space in one step. Nothing can return it in no time, so refusals are right until that tick. */
+    /**
+     * Another program has taken the space in one step, or a crash has made writes depend on a disk that was already short. Nothing can
+     * return space in no time, so refusals are right until that tick.
+     */
     public void filledAtOnce(long recoveredByTick) {
         excusedUntilTick = recoveredByTick;
     }

@@ -18,8 +18,20 @@ final class DiskMutants {
                             "disk: the leader ignores its followers' disks",
                             GIVES_WAY,
                             "replica/PeerMessageDispatcher",
-                            "trimmer.onRequest(from, message.bytesMax());",
+                            "trimmer.onRequest(from, message);",
                             ""),
+                    Mutant.of(
+                            "disk: one follower's shortage cuts the past",
+                            "a minority costs no past",
+                            "replica/maintenance/UndoTrimmer",
+                            "mapToLong(Request::ceiling)",
+                            "mapToLong(Request::bytesMax)"),
+                    Mutant.of(
+                            "disk: the log outgrows a follower's disk",
+                            "a minority stops the growth",
+                            "replica/maintenance/UndoTrimmer",
+                            "mapToLong(Request::ceiling)",
+                            "mapToLong(request -> NO_LIMIT)"),
                     Mutant.of(
                             "disk: space that is on its way back does not count",
                             "the past gives way in steps",
