@@ -415,9 +415,9 @@ public final class Mutants {
             Mutant.of(
                     "a one-shot watch tells twice",
                     "one-shot watches",
-                    REGISTRATIONS,
-                    "Set<Long> connections = byKey.remove(key);",
-                    "Set<Long> connections = byKey.get(key);"),
+                    "watch/ZooKeeperWatchTable",
+                    "watchers.forEach(watcher -> remove(watcher, kind, entry));",
+                    ""),
             Mutant.of(
                     "a refused write takes the watches of its connection along",
                     "event before reply, liveness",
