@@ -51,9 +51,6 @@ public final class RevertPlanner {
     /** Those paths and their ancestors. */
     private final Set<ZnodePath> towardsOnly = new HashSet<>();
 
-    /** The ancestors that do not exist, and are not to be restored either. */
-    private final Set<ZnodePath> absent = new HashSet<>();
-
     private Zxid applied = Zxid.ZERO;
     private @Nullable Long restorePointMillis;
     private @Nullable String cursor;
@@ -110,13 +107,7 @@ public final class RevertPlanner {
                         missing,
                         missing + " does not exist any more: revert that path instead, or create it first");
             }
-            if (!isWanted(entry)) {
-                if (entry.status() == PastEntry.Status.KNOWN
-                        && entry.now() == null
-                        && towardsOnly.contains(entry.path())) {
-                    absent.add(entry.path());
-                }
-            } else if (!isExcepted(entry.path())) {
+            if (isWanted(entry) && !isExcepted(entry.path())) {
                 add(entry, withValues);
             }
             cursor = entry.status() == PastEntry.Status.KNOWN ? entry.path().value() : cursor;
@@ -124,10 +115,10 @@ public final class RevertPlanner {
         options.progress().accept(nodes.size());
     }
 
-    /** A closed ancestor hides the znodes below it, so it must be reported. */
+    /** An ancestor may be missing or closed, or need its counter raised. */
     private boolean isWanted(PastEntry entry) {
         return only.isEmpty()
-                || (entry.status() == PastEntry.Status.DENIED ? towardsOnly : only).contains(entry.path());
+                || (entry.status() == PastEntry.Status.NOT_KEPT ? only : towardsOnly).contains(entry.path());
     }
 
     private boolean isExcepted(ZnodePath path) {
@@ -243,7 +234,12 @@ public final class RevertPlanner {
     /** @throws RevertException if a znode cannot be restored */
     public RevertPlan plan(LongFunction<String> timeFormat) {
         requireComplete(timeFormat);
-        if (deletedUpTo != null && only.isEmpty()) {
+        if (!only.isEmpty()) {
+            Set<ZnodePath> reported = new HashSet<>(only);
+            reported.addAll(leftOut.keySet());
+            restrictTo(only);
+            selected = reported;
+        } else if (deletedUpTo != null) {
             dropLaterDeletes(deletedUpTo);
         }
         nodes.descendingMap().values().forEach(this::findDeletable);
@@ -292,10 +288,7 @@ public final class RevertPlanner {
             node.blocked = "an ephemeral znode is in its place";
         } else if (now == null && node.skipped != null) {
             node.blocked = node.skipped;
-        } else if (now == null
-                && (then == null
-                        || absent.contains(node.entry.path().parent())
-                        || parent != null && parent.blocked != null)) {
+        } else if (now == null && (then == null || parent != null && parent.blocked != null)) {
             node.blocked = "its parent is not restored";
         }
         node.deletes = node.deletable

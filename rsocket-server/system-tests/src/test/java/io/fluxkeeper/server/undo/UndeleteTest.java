@@ -10,6 +10,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import io.fluxkeeper.server.operator.CommandLines;
 import java.nio.file.Path;
@@ -167,6 +168,27 @@ class UndeleteTest {
 
         assertThat(List.of(get("/above/child"), get("/above/added"))).containsOnly("newer");
         run(2, "revert /above --to 1s --only /elsewhere");
+    }
+
+    @Test
+    void aSingleSequentialZnodeComesBackWithItsDirectorysCounter() {
+        put("/single", "then");
+        List<ZnodePath> jobs = Stream.generate(() -> client.raw()
+                        .create("/single/job-", null, CreateMode.PERSISTENT_SEQUENTIAL)
+                        .block(SOON)
+                        .path())
+                .limit(3)
+                .toList();
+        run(0, "delete -r /single");
+        put("/single", "now");
+
+        run(0, "revert /single --undelete --yes --only " + jobs.get(2));
+
+        client.raw()
+                .create("/single/job-", null, CreateMode.PERSISTENT_SEQUENTIAL)
+                .block(SOON);
+        assertThat(peer.children("/single")).containsExactlyInAnyOrder("job-0000000002", "job-0000000003");
+        assertThat(get("/single")).isEqualTo("now");
     }
 
     @Test
