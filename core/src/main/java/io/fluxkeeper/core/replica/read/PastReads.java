@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Schedules reads of the past. One {@link PastScan} runs at a time, and reads one undo block per batch. */
 final class PastReads {
+    private static final long USAGE_STEP_BYTES = 1 << 20;
+    private static final long USAGE_STEP_MILLIS = 600_000;
+
     final ReadTurns<ClientRequest.GetPast> turns;
     private final ReplicaContext context;
     private final ChangeLogReads store;
@@ -110,7 +113,9 @@ final class PastReads {
             ServerReply reply = scanning.scan().finish(context.state.applied(), replyBytesMax);
             turns.answer(
                     scanning.connection(),
-                    request.at() == null && reply instanceof ServerReply.Past page ? page.withLimits(limits()) : reply);
+                    request.at() == null && reply instanceof ServerReply.Past page
+                            ? page.withLimits(limits(scanning.reader()))
+                            : reply);
             return;
         }
         running = scanning;
@@ -123,17 +128,33 @@ final class PastReads {
         }
     }
 
-    private UndoLimits limits() {
+    /** The log's usage reflects znodes that the reader may not see, so it is only as exact as the reader's rights require. */
+    private UndoLimits.@Nullable Usage usageFor(PastReader reader) {
+        UndoLimits.Usage usage = context.state.undo().usage(context.nowMillis);
+        if (reader.isUnrestricted()) {
+            return usage;
+        }
+        if (!context.operators.allows(OperatorPolicy.Action.SHORTEN_PAST, reader.identities())) {
+            return null;
+        }
+        return new UndoLimits.Usage(
+                roundedDown(usage.bytes(), USAGE_STEP_BYTES) + USAGE_STEP_BYTES,
+                roundedDown(usage.roomBytes(), USAGE_STEP_BYTES),
+                roundedDown(usage.defaultRoomBytes(), USAGE_STEP_BYTES),
+                roundedDown(usage.ageMillis(), USAGE_STEP_MILLIS) + USAGE_STEP_MILLIS);
+    }
+
+    private static long roundedDown(long value, long step) {
+        return value - value % step;
+    }
+
+    private UndoLimits limits(PastReader reader) {
         Long undoable = Stream.of(context.state.undo().undoableBytes(), context.affordableDeleteBytes)
                 .filter(Objects::nonNull)
                 .min(Long::compare)
                 .orElse(null);
         return new UndoLimits(
-                context.state.semanticsVersion(),
-                null,
-                undoable,
-                !context.broadcast.hasDiskSpace(),
-                context.state.undo().usage(context.nowMillis));
+                context.state.semanticsVersion(), null, undoable, !context.broadcast.hasDiskSpace(), usageFor(reader));
     }
 
     private void loaded(Running scanning, String key, byte @Nullable [] row) {
