@@ -2,6 +2,7 @@ package io.fluxkeeper.client.connection;
 
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.link.DemandLimit;
 import io.rsocket.Payload;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -13,6 +14,7 @@ import reactor.core.CoreSubscriber;
  */
 final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSubscriber<Payload> {
     private final int firstDemand;
+    private final DemandLimit limit = new DemandLimit();
     private @Nullable Subscription upstream;
 
     DedicatedStreamRequester(Link link, Routes.Route<?, R> route, int firstDemand, StreamHandler<? super R> handler) {
@@ -23,7 +25,7 @@ final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSub
     @Override
     public void onSubscribe(Subscription subscription) {
         upstream = subscription;
-        subscription.request(firstDemand); // RSocket sends the request only once there is demand
+        request(firstDemand); // RSocket sends the request only once there is demand
     }
 
     @Override
@@ -70,8 +72,14 @@ final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSub
 
     @Override
     public void request(int items) {
-        if (upstream != null && !isOver()) {
+        if (upstream == null || isOver()) {
+            return;
+        }
+        if (limit.admits(items)) {
             upstream.request(items);
+        } else {
+            upstream.cancel();
+            link().loop().execute(() -> lost(new IllegalStateException(DemandLimit.REACHED)));
         }
     }
 

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.PeerMessage.Lane;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.fluxkeeper.link.DemandLimit;
 import io.rsocket.Payload;
 import io.rsocket.util.ByteBufPayload;
 import io.rsocket.util.DefaultPayload;
@@ -61,6 +62,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
 
     private final PeerLink link;
     private final Outgoing outgoing = new Outgoing();
+    private final DemandLimit limit = new DemandLimit();
     private final LongMessages longMessages = new LongMessages();
     private final @Nullable Publisher<Payload> incoming;
     private @Nullable Lane lane;
@@ -152,7 +154,9 @@ final class LaneStream implements CoreSubscriber<Payload> {
 
     /** Grants the other side credit for more frames. */
     void request(int frames) {
-        if (subscription != null) {
+        if (!limit.admits(frames)) {
+            link.close(DemandLimit.REACHED);
+        } else if (subscription != null) {
             subscription.request(frames);
         }
     }
@@ -169,7 +173,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
     @Override
     public void onSubscribe(Subscription s) {
         subscription = s;
-        s.request(1);
+        request(1);
     }
 
     @Override
