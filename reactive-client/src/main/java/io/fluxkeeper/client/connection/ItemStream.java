@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.connection;
 
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.protocol.CompactCodec;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 
@@ -49,17 +51,23 @@ public abstract class ItemStream<R> {
         return ends;
     }
 
-    /** Decodes and delivers an item. The bytes may be overwritten after this call. */
+    /** Decodes and delivers a payload, which holds one item or a batch. The bytes may be overwritten after this call. */
     final void arrived(byte[] bytes, int offset, int length) {
-        R item;
-        try {
-            item = Link.CODEC.readReply(route.reply(), bytes, offset, length);
-        } catch (RuntimeException notAnItem) {
-            link.violated(notAnItem);
-            link.loop().execute(() -> lost(notAnItem));
-            return;
-        }
-        handler.onItem(item);
+        BinaryReader batch =
+                length > 0 && CompactCodec.beginsBatch(bytes[offset]) ? new BinaryReader(bytes, offset, length) : null;
+        do {
+            R item;
+            try {
+                item = batch == null
+                        ? Link.CODEC.readReply(route.reply(), bytes, offset, length)
+                        : route.reply().cast(CompactCodec.readItem(batch));
+            } catch (RuntimeException notAnItem) {
+                link.violated(notAnItem);
+                link.loop().execute(() -> lost(notAnItem));
+                return;
+            }
+            handler.onItem(item);
+        } while (batch != null && batch.remaining() > 0 && !ended);
     }
 
     final void refused(ServerReply.Refused refused) {

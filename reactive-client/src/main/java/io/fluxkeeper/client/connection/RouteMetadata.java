@@ -76,6 +76,10 @@ final class RouteMetadata {
                 ByteBufAllocator.DEFAULT,
                 WellKnownMimeType.MESSAGE_RSOCKET_ROUTING,
                 TaggingMetadataCodec.createTaggingContent(ByteBufAllocator.DEFAULT, List.of(route)));
+        if (route.equals(Routes.WATCH.name()) || route.equals(Routes.OBSERVE.name())) {
+            CompositeMetadataCodec.encodeAndAddMetadata(
+                    composite, ByteBufAllocator.DEFAULT, PipelineFormat.ITEM_BATCHES, Unpooled.EMPTY_BUFFER);
+        }
         ByteBuf flat = Unpooled.directBuffer(composite.readableBytes()).writeBytes(composite);
         composite.release();
         return Unpooled.unreleasableBuffer(flat);

@@ -16,6 +16,8 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.link.DemandLimit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -366,10 +368,34 @@ class PipelineRequesterTest {
         assertThat(heard).hasSize(2).last().asString().startsWith("own 2: lost: cannot decode the reply as WatchItem");
     }
 
-    private void watch(String name) {
+    @Test
+    void theItemsOfABatchArriveInOrder() {
+        BinaryWriter batch = new BinaryWriter();
+        CompactCodec.writeItem(batch, new WatchItem.Reset(Zxid.of(1, 5)));
+        CompactCodec.writeItem(batch, new WatchItem.Exact(Zxid.of(1, 5)));
+        onLoop(() -> {
+            watch("a");
+            peer.streams.get(0).tryEmitNext(ByteBufPayload.create(batch.toByteArray())).orThrow();
+        });
+        assertThat(heard).containsExactly("a: Reset", "a: Exact");
+    }
+
+    @Test
+    void aStreamIsGivenUpBeforeRSocketWouldStopForwardingItsDemand() {
+        List<ItemStream<WatchItem>> stream = new ArrayList<>();
+        onLoop(() -> stream.add(watch("a")));
+        onLoop(() -> stream.get(0).request(Integer.MAX_VALUE - 2));
+        assertThat(heard).isEmpty();
+        onLoop(() -> stream.get(0).request(1));
+        assertThat(heard).containsExactly("a: lost: " + DemandLimit.REACHED);
+        assertThat(peer.streams.get(0).currentSubscriberCount()).isZero();
+        assertThat(peer.closed).isFalse();
+    }
+
+    private ItemStream<WatchItem> watch(String name) {
         ClientRequest.Watch request = new ClientRequest.Watch(
                 ZnodePath.of("/"), WatchScope.ZNODE, null, null, null, null, false, true, null, null);
-        link.stream(Routes.WATCH, request, 1, new StreamEar(name));
+        return link.stream(Routes.WATCH, request, 1, new StreamEar(name));
     }
 
     private static byte[] refusal(ErrorCode code) {

@@ -1,6 +1,9 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ItemSize;
+import io.fluxkeeper.core.protocol.PipelineFormat;
+import io.fluxkeeper.core.protocol.RecipeRequest;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -106,10 +109,8 @@ final class ClientConnection implements RSocket, FrontConnection {
      */
     @Override
     public Flux<Payload> requestChannel(Publisher<Payload> payloads) {
-        PipelineResponder pipeline =
-                new PipelineResponder(connection, reader, requests, streams, payloads, compositeMetadata);
-        connection.onPipelineOpened(pipeline::flush);
-        return pipeline;
+        connection.onPipelineOpened();
+        return new PipelineResponder(connection, reader, requests, streams, payloads, compositeMetadata);
     }
 
     @Override
@@ -120,8 +121,11 @@ final class ClientConnection implements RSocket, FrontConnection {
             route = reader.route(payload);
             route.requireStream("request-stream");
             // FrameGate has already checked the size.
-            return new DedicatedStreamResponder(
-                    connection, streams, route, streams.read(reader, route, 0, payload.sliceData(), start), start);
+            ClientRequest.StreamRequest request = streams.read(reader, route, 0, payload.sliceData(), start);
+            boolean batched = compositeMetadata
+                    && !(request instanceof RecipeRequest)
+                    && CompositeMetadata.entry(payload, PipelineFormat.ITEM_BATCHES) != null;
+            return new DedicatedStreamResponder(connection, streams, route, request, batched, start);
         } catch (MalformedRequestException malformed) {
             return Flux.error(RequestRejectedException.of(
                     connection.refuse(route, malformed, FrameGate.requestBytes(payload), start)));

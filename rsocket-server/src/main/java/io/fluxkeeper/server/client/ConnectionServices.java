@@ -55,7 +55,10 @@ final class ConnectionServices {
     final ApiCodec codec;
 
     private final FrameGate gate;
-    private Runnable flushPipeline = () -> {};
+
+    /** The owner of the connection's partly filled frame; null if there is none. */
+    private @Nullable FrameFiller filler;
+
     private boolean closing;
 
     ConnectionServices(
@@ -147,25 +150,30 @@ final class ConnectionServices {
         return encoder.encodeShared(item, codec, channel.alloc());
     }
 
-    /**
-     * Called when the client has opened a pipeline.
-     *
-     * @param flush sends the responses that the pipeline has buffered
-     */
-    void onPipelineOpened(Runnable flush) {
+    void onPipelineOpened() {
         gate.onChannelOpened();
-        // One callback is enough, because FrameGate allows only one open pipeline per connection.
-        flushPipeline = flush;
     }
 
     void pipelineClosed() {
-        flushPipeline = () -> {};
         gate.channelClosed();
     }
 
-    /** Flushes the pipeline's buffered responses, so that they precede the next message sent outside the pipeline. */
+    /**
+     * Call this before collecting the first message of a frame. A connection has at most one partly filled frame, so its messages leave
+     * in the order in which they were produced, whichever streams they belong to.
+     */
+    void beginFrame(FrameFiller next) {
+        flush();
+        filler = next;
+    }
+
+    /** Sends the partly filled frame, so that its messages precede the next one. */
     void flush() {
-        flushPipeline.run();
+        FrameFiller last = filler;
+        filler = null;
+        if (last != null) {
+            last.flush();
+        }
     }
 
     /**

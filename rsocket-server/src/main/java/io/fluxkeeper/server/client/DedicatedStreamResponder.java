@@ -3,6 +3,11 @@ package io.fluxkeeper.server.client;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.protocol.PipelineFormat;
+import io.netty.buffer.ByteBuf;
+import io.rsocket.util.ByteBufPayload;
+import java.util.Objects;
 import io.rsocket.Payload;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -10,13 +15,22 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Operators;
 
-/** Publishes the items of a watch on a dedicated RSocket stream, which also carries the watch's demand. */
-final class DedicatedStreamResponder extends Flux<Payload> implements Subscription, WatchStream.Watcher {
+/**
+ * Publishes the items of a watch on a dedicated RSocket stream, which also carries the watch's demand. If the client accepts
+ * {@linkplain PipelineFormat#ITEM_BATCHES batches}, consecutive items share a payload. Demand still counts items, so RSocket sees at
+ * most as many payloads as were requested.
+ */
+final class DedicatedStreamResponder extends Flux<Payload> implements Subscription, WatchStream.Watcher, FrameFiller {
     /** The heap that RSocket uses per stream. */
     private static final int STREAM_BYTES = 400;
 
     private final ConnectionServices connection;
     private final WatchStream watch;
+    private final boolean batched;
+
+    /** Encoded items that have not been sent yet. */
+    private @Nullable ByteBuf batch;
+
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
     DedicatedStreamResponder(
@@ -24,8 +38,10 @@ final class DedicatedStreamResponder extends Flux<Payload> implements Subscripti
             WatchStreamProcessor processor,
             RouteTable.RouteEntry route,
             ClientRequest.StreamRequest request,
+            boolean batched,
             long startNanos) {
         this.connection = connection;
+        this.batched = batched;
         this.watch = new WatchStream(processor, route, request, startNanos, this, 0);
     }
 
@@ -63,11 +79,38 @@ final class DedicatedStreamResponder extends Flux<Payload> implements Subscripti
 
     @Override
     public void next(int number, WatchItem item) {
-        CoreSubscriber<? super Payload> actual = subscriber;
-        if (actual != null) {
+        BinaryWriter compact = batched ? connection.encoder.encodeCompact(item) : null;
+        if (compact != null) {
+            append(compact);
+        } else {
             connection.flush(); // earlier responses must go out first
-            actual.onNext(connection.encodeShared(item));
+            send(connection.encodeShared(item));
         }
+    }
+
+    private void append(BinaryWriter encoded) {
+        ByteBuf out = batch;
+        if (out == null || out.readableBytes() + encoded.size() > PipelineFormat.PAYLOAD_BYTES_MAX) {
+            connection.beginFrame(this);
+            connection.outbox.flushLater(this::flush);
+            out = connection.channel.alloc().ioBuffer(encoded.size());
+            batch = out;
+        }
+        out.writeBytes(encoded.array(), 0, encoded.size());
+    }
+
+    @Override
+    public void flush() {
+        ByteBuf items = batch;
+        if (items != null) {
+            batch = null;
+            send(ByteBufPayload.create(items));
+        }
+    }
+
+    /** RSocket releases the payload, even if the stream has been cancelled. */
+    private void send(Payload payload) {
+        Objects.requireNonNull(subscriber).onNext(payload);
     }
 
     @Override

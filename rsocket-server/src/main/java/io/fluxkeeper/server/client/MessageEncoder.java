@@ -3,6 +3,10 @@ package io.fluxkeeper.server.client;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.MessageCodec;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.protocol.CompactCodec;
+import io.fluxkeeper.core.protocol.ItemSize;
+import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
@@ -29,6 +33,27 @@ final class MessageEncoder {
     private @Nullable WatchItem last;
     private @Nullable ApiCodec lastCodec;
     private byte[] lastBytes = {};
+
+    private final BinaryWriter compact = new BinaryWriter(BYTES_TYPICAL);
+    private @Nullable WatchItem lastCompact;
+
+    /**
+     * Encodes an item for a batch. The result is valid until the next call.
+     *
+     * @return null for a large item, which would gain nothing and be copied once more
+     */
+    @Nullable BinaryWriter encodeCompact(WatchItem item) {
+        if (item != lastCompact) {
+            if (ItemSize.of(List.of(item)) > CACHED_BYTES_MAX) {
+                return null;
+            }
+            lastCompact = null;
+            compact.clear();
+            CompactCodec.writeItem(compact, item);
+            lastCompact = item;
+        }
+        return compact;
+    }
 
     /** Encodes a message. The caller must release the payload. */
     Payload encode(Object message, ApiCodec codec, ByteBufAllocator allocator) {

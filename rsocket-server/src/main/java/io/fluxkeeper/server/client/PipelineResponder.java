@@ -24,7 +24,7 @@ import reactor.core.publisher.Flux;
  * channels with unlimited demand. The limit on pending requests bounds the responses instead. Confined to the
  * connection's event loop.
  */
-final class PipelineResponder extends Flux<Payload> implements Subscription, PendingRequest.ResponseSink {
+final class PipelineResponder extends Flux<Payload> implements Subscription, PendingRequest.ResponseSink, FrameFiller {
     /** The initial size of the response buffer. */
     private static final int BYTES_TYPICAL = 4 << 10;
 
@@ -103,7 +103,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
                 reading = false;
                 payload.release();
             }
-            flush();
+            flushOrComplete();
         }
 
         /**
@@ -118,7 +118,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         @Override
         public void onComplete() {
             complete = true;
-            flush();
+            flushOrComplete();
         }
     }
 
@@ -234,10 +234,11 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     }
 
     private ByteBuf begin() {
+        connection.beginFrame(this);
         ByteBuf begun = connection.channel.alloc().ioBuffer(BYTES_TYPICAL);
         buffered = begun;
         if (!reading) {
-            connection.outbox.flushLater(this::flush);
+            connection.outbox.flushLater(this::flushOrComplete);
         }
         return begun;
     }
@@ -274,13 +275,17 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         emit(out);
     }
 
-    /** Sends the buffered responses. */
-    void flush() {
+    @Override
+    public void flush() {
         ByteBuf out = buffered;
         buffered = null;
         if (out != null) {
             emit(out);
         }
+    }
+
+    private void flushOrComplete() {
+        flush();
         CoreSubscriber<? super Payload> actual = subscriber;
         if (complete && unanswered == 0 && !closed && actual != null) {
             end();

@@ -8,30 +8,19 @@ import io.netty.buffer.ByteBuf;
 import io.rsocket.Payload;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Extracts the trace context of requests from composite metadata. Most requests have only a routing entry, so the
- * search is short. Malformed trace metadata is ignored, and does not fail the request.
- */
+/** Extracts the trace context of requests from composite metadata. Malformed trace metadata is ignored, and does not fail the request. */
 final class TraceMetadata {
-    /**
-     * A flag in the first byte of a metadata entry. If it is set, the other seven bits are the id of a well-known MIME
-     * type. Otherwise they encode the length of the MIME type's name.
-     */
-    private static final int WELL_KNOWN = 0x80;
-
-    private static final int LENGTH_BYTES = 3;
-
     private TraceMetadata() {}
 
     /** Returns the traceparent of a request that was sent outside a pipeline, or null if it has none. */
     static @Nullable String of(Payload request) {
-        ByteBuf content = entry(request, TraceParent.NAME);
+        ByteBuf content = CompositeMetadata.entry(request, TraceParent.NAME);
         return content == null ? null : read(content);
     }
 
     /** Returns the trace entries of a pipeline payload, to be read with {@link #next}. */
     static @Nullable ByteBuf ofPipeline(Payload payload) {
-        return entry(payload, PipelineFormat.TRACES);
+        return CompositeMetadata.entry(payload, PipelineFormat.TRACES);
     }
 
     /**
@@ -50,28 +39,5 @@ final class TraceMetadata {
     private static @Nullable String read(ByteBuf content) {
         String text = content.readableBytes() == TraceParent.LENGTH ? content.toString(US_ASCII) : "";
         return TraceParent.isValid(text) ? text : null;
-    }
-
-    private static @Nullable ByteBuf entry(Payload payload, String name) {
-        if (!payload.hasMetadata()) {
-            return null;
-        }
-        // Read by index instead of allocating a slice, because this code runs for every request.
-        ByteBuf metadata = payload.metadata();
-        int end = metadata.writerIndex();
-        for (int at = metadata.readerIndex(); at < end; ) {
-            int type = metadata.getUnsignedByte(at);
-            int nameLength = (type & WELL_KNOWN) != 0 ? 0 : type + 1;
-            int contentAt = at + 1 + nameLength + LENGTH_BYTES;
-            int next = contentAt > end ? end + 1 : contentAt + metadata.getUnsignedMedium(contentAt - LENGTH_BYTES);
-            if (next > end) {
-                return null;
-            } else if (nameLength == name.length()
-                    && name.contentEquals(metadata.getCharSequence(at + 1, nameLength, US_ASCII))) {
-                return metadata.slice(contentAt, next - contentAt);
-            }
-            at = next;
-        }
-        return null;
     }
 }

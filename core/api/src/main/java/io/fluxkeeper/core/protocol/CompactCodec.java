@@ -25,7 +25,7 @@ public final class CompactCodec implements MessageCodec {
     public static final CompactCodec INSTANCE = new CompactCodec();
 
     /**
-     * The routes that this codec supports. Stream routes are excluded, because stream items always use the connection's
+     * The routes that this codec supports. Stream routes are excluded, because they are always opened in the connection's
      * format (JSON or CBOR).
      */
     public static final Set<Routes.Route<?, ?>> ROUTES =
@@ -103,6 +103,30 @@ public final class CompactCodec implements MessageCodec {
             throw new IllegalStateException("the compact codec has no binary encoding for " + message.getClass());
         }
         out.write(bytes.array(), 0, bytes.size());
+    }
+
+    /** Appends an item of a {@code watch} or {@code observe} stream to a batch ({@link PipelineFormat#ITEM_BATCHES}). */
+    public static void writeItem(BinaryWriter batch, WatchItem item) {
+        CompactItems.write(batch, item);
+    }
+
+    /** Whether a stream's payload that begins with this byte is a batch, and not one item in JSON or CBOR. */
+    public static boolean beginsBatch(byte first) {
+        return CompactItems.isKind(first);
+    }
+
+    /**
+     * Reads the next item of a batch.
+     *
+     * @throws IllegalArgumentException if the item is malformed
+     */
+    public static WatchItem readItem(BinaryReader batch) {
+        try {
+            return CompactItems.read(batch);
+        } catch (MalformedBytesException undecodable) {
+            throw new IllegalArgumentException(
+                    "cannot decode the reply as WatchItem: " + undecodable.getMessage(), undecodable);
+        }
     }
 
     private static void encodeWrite(BinaryWriter out, ClientRequest.WriteRequest write) {

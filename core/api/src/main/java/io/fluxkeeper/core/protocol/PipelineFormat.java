@@ -67,5 +67,11 @@ public final class PipelineFormat {
      */
     public static final int TRACES_MAX = 16;
 
+    /**
+     * The empty metadata entry with which a request-stream of {@code watch} or {@code observe} accepts several items per payload, in
+     * the encoding of {@link CompactCodec}. Older peers ignore the entry, and send one item per payload.
+     */
+    public static final String ITEM_BATCHES = "fluxkeeper/batches";
+
     private PipelineFormat() {}
 }
