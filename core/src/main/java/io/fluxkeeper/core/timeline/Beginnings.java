@@ -12,8 +12,9 @@ final class Beginnings {
     private Beginnings() {}
 
     /**
-     * Returns the earlier transaction with which a deletion may have begun; null if there is none. An earlier deletion matters if its
-     * znodes are still missing and the root was not deleted since, or if it removed a different znode at one of the same paths.
+     * Returns the earlier transaction with which a deletion may have begun; null if there is none. An earlier deletion matters if the
+     * root was not deleted since, and its znodes are still missing. So does the possible start of the same recursive delete, if it removed
+     * a different znode at one of the same paths.
      *
      * @param all the deletions in the subtree, newest first
      * @param incarnations the znodes that they have deleted
@@ -22,21 +23,21 @@ final class Beginnings {
     static @Nullable Zxid earliest(Event deletion, List<Event> all, Incarnations incarnations, boolean atOwnPath) {
         Span own = deletion.span();
         Moment start = own.first();
-        boolean beyondRoot = false;
         for (Event earlier : all.subList(all.indexOf(deletion) + 1, all.size())) {
             Span span = earlier.span();
-            beyondRoot |= span.root();
+            if (span.root()) {
+                break;
+            }
             boolean nearby = start.timeMillis() - span.last().timeMillis() <= PastEvent.NEARBY_MILLIS;
             boolean sameSession = own.writer().hasSession()
                     && span.writer().hash() == own.writer().hash();
+            boolean sameCommand = nearby && !earlier.steady() && own.mayFinish(span);
             if (span.first().zxid() < start.zxid()
                     && (nearby || sameSession)
                     && (!atOwnPath || own.sharesPathsWith(span))
-                    && (!beyondRoot && span.missing() > 0
-                            || incarnations.differ(
-                                    span, start.zxid(), own.last().zxid()))) {
+                    && (span.missing() > 0
+                            || sameCommand && incarnations.differ(span, start.zxid(), own.last().zxid()))) {
                 start = span.first();
-                beyondRoot = false;
             }
         }
         return start.equals(own.first()) ? null : new Zxid(start.zxid());

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Groups transactions into events. An event ends with a change of session, with a pause, where bulk transactions begin or end, and with
- * the delete of the root. {@link Beginnings} finds the splits that may be wrong.
+ * the delete of the root. Its first deletes are split off if their paths were deleted again, unless the rest {@link Span#mayFinish} them.
+ * {@link Beginnings} finds the splits that may be wrong.
  */
 final class Bursts {
     /** A session that has worked with such pauses, and then goes on without them, has begun something else. */
@@ -38,12 +39,25 @@ final class Bursts {
         private Span run;
         private int pauses;
 
+        // The parts of the sum before and from its first delete that was not repeated.
+        private @Nullable Span repeated;
+        private @Nullable Span rest;
+
         /** Only the first long run can be split off, so that an uneven pace does not make many events. */
         private boolean settled = steady || !deletes;
 
         Burst(Span first) {
             sum = first;
             run = first;
+            addToPart(first);
+        }
+
+        private void addToPart(Span next) {
+            if (rest == null && next.repeated() >= next.count()) {
+                repeated = repeated == null ? next : repeated.plus(next);
+            } else {
+                rest = rest == null ? next : rest.plus(next);
+            }
         }
 
         /** A recursive delete ends with a remainder, and perhaps with the root alone. */
@@ -61,13 +75,25 @@ final class Bursts {
                 run = run.plus(next);
             }
             sum = sum.plus(next);
+            addToPart(next);
             small = next.isBulk() ? 0 : small + 1;
             if (!settled && run.count() >= Span.BULK) {
                 settled = true;
                 if (paused != null && pauses >= Habit.REPEATS) {
                     end(paused);
                     sum = run;
+                    repeated = null;
+                    rest = run;
                 }
+            }
+        }
+
+        void finish() {
+            if (repeated != null && rest != null && !rest.mayFinish(repeated)) {
+                end(repeated);
+                end(rest);
+            } else {
+                end(sum);
             }
         }
     }
@@ -108,7 +134,7 @@ final class Bursts {
             burst.add(span);
         } else {
             if (burst != null) {
-                end(burst.sum);
+                burst.finish();
             }
             open.put(source, new Burst(span));
         }
@@ -125,7 +151,7 @@ final class Bursts {
 
     private void endAll() {
         for (Iterator<Burst> bursts = open.values().iterator(); bursts.hasNext(); bursts.remove()) {
-            end(bursts.next().sum);
+            bursts.next().finish();
         }
     }
 

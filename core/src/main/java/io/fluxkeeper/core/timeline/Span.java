@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The sum of some deletes, or of some changes.
  *
  * @param size the most records that one transaction has among them
+ * @param repeated how many of the deleted paths are missing because of a later delete
+ * @param oldestCzxid the transaction that created the oldest of the deleted znodes
  * @param reaped whether all are deletes of empty containers, which follow the delete of their children after a while
  * @param dataBytes the most bytes of values that one transaction has deleted
  * @param path the deepest path whose subtree has all the znodes
@@ -26,6 +28,8 @@ record Span(
         int count,
         int size,
         int missing,
+        int repeated,
+        long oldestCzxid,
         boolean root,
         boolean reaped,
         long dataBytes,
@@ -49,7 +53,7 @@ record Span(
 
     /** What to add to this delete once a later one of its path is known, which accounts for the missing znode. */
     Span superseded() {
-        return new Span(first, last, 0, 0, -missing, root, reaped, 0, path, directory, lifetimeMillis, busy, writer);
+        return new Span(first, last, 0, 0, -missing, missing, oldestCzxid, root, reaped, 0, path, directory, lifetimeMillis, busy, writer);
     }
 
     Span plus(Span other) {
@@ -64,6 +68,8 @@ record Span(
                 count + other.count,
                 oneTransaction ? size + other.size : Math.max(size, other.size),
                 missing + other.missing,
+                repeated + other.repeated,
+                Math.min(oldestCzxid, other.oldestCzxid),
                 root || other.root,
                 reaped && other.reaped,
                 oneTransaction ? dataBytes + other.dataBytes : Math.max(dataBytes, other.dataBytes),
@@ -94,6 +100,14 @@ record Span(
     /** Whether the subtree of one contains that of the other. */
     boolean sharesPathsWith(Span other) {
         return PastRange.isAtOrBelow(path, other.path) || PastRange.isAtOrBelow(other.path, path);
+    }
+
+    /**
+     * Whether these deletes may finish a recursive delete that began with the earlier ones. It has one session, and ends with a
+     * directory that has existed all along. A program that replaces its znodes deletes only what it has created since.
+     */
+    boolean mayFinish(Span earlier) {
+        return oldestCzxid < earlier.first.zxid() && writer.mayBe(earlier.writer);
     }
 
     boolean isContinuedBy(Span later) {

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.timeline;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.undo.Author;
 import io.fluxkeeper.core.undo.UndoRecords;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,11 @@ record Writer(
 
     boolean hasSession() {
         return hash != UndoRecords.UNKNOWN_WRITER;
+    }
+
+    /** Compares the sessions. Without one, as for a shell loop or the admin port, it compares the clients. */
+    boolean mayBe(Writer other) {
+        return hasSession() ? hash == other.hash : Objects.equals(name, other.name);
     }
 
     Writer plus(Writer other) {

@@ -268,6 +268,39 @@ class FoldedTimelineTest {
         assertThat(rows()).containsExactly("/app/state steadily changed by 10.0.0.1");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "false, 40"})
+    void aSteadyMarkerCastsNoDoubtOnARecursiveDelete(boolean sameSession, int minutes) {
+        fill("/app/config", 3);
+        Client program = new Client("10.0.0.1");
+        run(minutes * MINUTE, 100, step -> {
+            peer.put("/app/marker", "round " + step);
+            peer.store.timeMillis += 20;
+            program.write(delete("/app/marker"));
+        });
+        peer.put("/app/marker", "last");
+        (sameSession ? program : new Client("10.0.0.2")).write(delete("/app"));
+
+        assertThat(peer.timeline("/app", null, Identity.SUPER, true).timeline())
+                .first()
+                .matches(event -> event.root() && event.count() == 5 && event.earliest() == null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionsEarlierDeleteOfAPathCountsOnlyIfOlderZnodesFollow(boolean recursive) {
+        Client client = new Client("10.0.0.1");
+        peer.put("/app/limit", "500");
+        client.write(delete("/app/limit"));
+        Zxid first = peer.store.zxid;
+        peer.store.timeMillis += MINUTE;
+        peer.put("/app/limit", "10");
+        client.write(delete(recursive ? "/app" : "/app/limit"));
+
+        assertThat(timeline("/", TimelineQuery.FOLDED).events().get(0).earliest())
+                .isEqualTo(recursive ? first : null);
+    }
+
     @Test
     void anotherSessionThatDeletesOneJobStandsOut() {
         Client consumer = new Client("127.0.0.1");

@@ -24,6 +24,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -245,6 +246,10 @@ final class RevertCommand extends ServiceCommand {
         if (chosen == null) {
             console.printError(
                     "nothing was reverted, because more than one deletion in " + path + " may be meant; pick one:");
+            PastEvent latest = all.get(0);
+            printCommand(
+                    "to undo the latest (" + Timeline.time(latest) + ", " + Timeline.describe(latest) + ")",
+                    undeleteCommand(Deletion.of(latest)));
             Timeline.lines(all).forEach(console::printError);
             console.printError("a range also brings back what other clients deleted in " + path + " during it");
             all.stream()
@@ -257,7 +262,37 @@ final class RevertCommand extends ServiceCommand {
         }
         deletion = Deletion.of(chosen);
         console.printError("undeleting " + Timeline.time(chosen) + ", " + Timeline.describe(chosen));
+        noteEarlierZnodes(all, chosen);
         return true;
+    }
+
+    /** The records cannot tell an old deployment from a setting that a default has replaced, so the user learns of both. */
+    private void noteEarlierZnodes(List<PastEvent> deletions, PastEvent chosen) {
+        deletions.stream()
+                .filter(other -> !other.steady()
+                        && chosen.first().isAfter(other.first())
+                        && chosen.timeMillis() - other.endMillis() <= PastEvent.NEARBY_MILLIS
+                        && sharePaths(other, chosen))
+                .min(Comparator.comparing(PastEvent::first))
+                .ifPresent(first -> environment()
+                        .console()
+                        .printError("WARNING: znodes at these paths were also deleted at " + Timeline.time(first)
+                                + ", and created again; to restore the earlier ones instead, add --deletion "
+                                + new Deletion(first.first(), chosen.last(), false)));
+    }
+
+    private boolean sharePaths(PastEvent first, PastEvent second) {
+        ZnodePath one = Objects.requireNonNullElse(first.path(), path);
+        ZnodePath other = Objects.requireNonNullElse(second.path(), path);
+        return one.contains(other) || other.contains(one);
+    }
+
+    private String undeleteCommand(Deletion picked) {
+        List<String> options = options(reopen, except, only);
+        if (overwrite) {
+            options.add(OVERWRITE);
+        }
+        return PrintedCommand.revert(environment(), path, Timeline.options(picked), options);
     }
 
     /** A recursive delete may take many transactions, and history shows only the last, so users tend to pick a point among them. */

@@ -218,57 +218,73 @@ class UndeleteTest {
         return run(0, "get --raw " + path).strip();
     }
 
-    /** Expects a list of choices, and applies the range that begins earliest. */
-    private static void undeleteFromEarliestStart(String top) {
-        String choices = run(1, "revert " + top + " --undelete --yes");
-        assertThat(choices).contains("nothing was reverted", "may have begun earlier");
-        String range = choices.substring(choices.lastIndexOf("--deletion")).strip();
-        run(0, "revert " + top + " --undelete --yes --overwrite " + range);
-    }
-
-    @Test
-    void aFirstAttemptIsOfferedAlthoughAllItsZnodesWereDeletedAgain() {
-        List.of("a", "b", "c").forEach(name -> put("/retried/" + name, "500"));
-        client.raw().delete("/retried/a").block(SOON);
-        client.raw().delete("/retried/b").block(SOON);
-        put("/retried/a", "10");
-        put("/retried/b", "10");
-        run(0, "delete -r /retried");
-
-        undeleteFromEarliestStart("/retried");
-
-        assertThat(Stream.of("a", "b", "c").map(name -> get("/retried/" + name)))
-                .containsOnly("500");
+    /** Applies the earlier start that the output offers. */
+    private static void undeleteFromEarlierStart(String top, String output) {
+        String line = output.lines()
+                .filter(each -> each.contains("add --deletion"))
+                .findFirst()
+                .orElseThrow();
+        run(0, "revert " + top + " --undelete --yes --overwrite " + line.substring(line.indexOf("--deletion")));
     }
 
     @ParameterizedTest
-    @CsvSource({"twice, 10, false", "thrice, 10 11, false", "often, 10 10 10 10, false", "back, 10, true"})
-    void aDefaultThatWasDeletedTooIsNotTakenForTheZnode(String name, String defaults, boolean existsAgain) {
-        String path = "/" + name + "/limit";
-        for (String value : ("500 " + defaults).split(" ", -1)) {
-            put(path, value);
-            run(0, "delete -r /" + name);
+    @CsvSource({"retried, 10, false", "guarded, 500, true"})
+    void aSessionsFirstAttemptIsOfferedAlthoughAllItsZnodesWereDeletedAgain(String name, String again, boolean acl) {
+        String top = "/" + name;
+        List.of("/a", "/b").forEach(child -> put(top + child, "500"));
+        if (acl) {
+            run(0, "setacl " + top + "/a auth::cdrwa");
         }
-        if (existsAgain) {
-            put(path, "10");
-        }
+        client.raw().delete(top + "/a").block(SOON);
+        put(top + "/a", again);
+        client.raw().deleteSubtree(top).blockLast(SOON);
 
-        undeleteFromEarliestStart("/" + name);
+        String choices = run(1, "revert " + top + " --undelete --yes");
+        assertThat(choices.lines().filter(line -> line.contains("--deletion")).findFirst())
+                .get()
+                .asString()
+                .contains("the latest", "3 znodes deleted", "revert " + top + " --undelete --deletion");
+        undeleteFromEarlierStart(top, choices);
 
-        assertThat(get(path)).isEqualTo("500");
+        assertThat(get(top + "/a")).isEqualTo("500");
+        assertThat(run(0, "getacl " + top + "/a").contains("anyone")).isEqualTo(!acl);
     }
 
-    @Test
-    void aZnodeThatDifferedOnlyInItsAclIsOfferedToo() {
-        put("/guarded", "500");
-        run(0, "setacl /guarded auth::cdrwa");
-        run(0, "delete /guarded");
-        put("/guarded", "500");
-        run(0, "delete /guarded");
+    /** The earlier znode may be an old deployment, or the setting that a default has replaced. */
+    @ParameterizedTest
+    @CsvSource({
+        "/pid, /pid, /pid, /pid",
+        "/deploy/limit, /deploy, /deploy, /deploy",
+        "/run/pid, /run/pid, /run/pid, /run",
+        "/service/pid, /service/pid, /service, /service",
+        "/site/config/limit, /site/config, /site, /site"
+    })
+    void aPathThatWasDeletedBeforeGetsItsLatestZnodeAndANote(String path, String routine, String accident, String top) {
+        for (String value : List.of("1", "2")) {
+            put(path, value);
+            run(0, "delete -r " + routine);
+        }
+        put(path, "3");
+        run(0, "delete -r " + accident);
 
-        undeleteFromEarliestStart("/guarded");
+        String output = run(0, "revert " + top + " --undelete --yes");
+        assertThat(get(path)).isEqualTo("3");
 
-        assertThat(run(0, "getacl /guarded")).doesNotContain("anyone");
+        undeleteFromEarlierStart(top, output);
+        assertThat(get(path)).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/marker, /marker", "/markers/busy, /markers"})
+    void aMarkerThatOneSessionKeepsCreatingAndDeletingGetsItsLatestValue(String path, String top) {
+        for (int round = 0; round < 20; round++) {
+            put(path, "round " + round);
+            client.raw().delete(path).block(SOON);
+        }
+
+        run(0, "revert " + top + " --undelete --yes");
+
+        assertThat(get(path)).isEqualTo("round 19");
     }
 
     @Test
