@@ -14,16 +14,17 @@ final class Folds {
     private int depth = Integer.MAX_VALUE;
 
     void add(Span span) {
-        byDirectory.merge(cut(Objects.requireNonNullElse(span.directory(), span.path())), span, Span::plus);
+        byDirectory.merge(cut(Objects.requireNonNullElse(span.directory(), span.path()), depth), span, Span::plus);
         while (byDirectory.size() > ROWS_MAX) {
             Map<String, Span> deeper = byDirectory;
             depth = deeper.keySet().stream().mapToInt(Labels::depthOf).max().orElseThrow() - 1;
             byDirectory = new TreeMap<>();
-            deeper.forEach((directory, sum) -> byDirectory.merge(cut(directory), sum, Span::plus));
+            deeper.forEach((directory, sum) -> byDirectory.merge(cut(directory, depth), sum, Span::plus));
         }
     }
 
-    private String cut(String directory) {
+    /** Returns the ancestor at this depth, or else the directory itself. */
+    static String cut(String directory, int depth) {
         int end = 0;
         for (int level = 0; level < depth && end >= 0; level++) {
             end = directory.indexOf('/', end + 1);

@@ -29,6 +29,9 @@ final class Habit {
     private final Peaks volumes = new Peaks();
     private final Peaks busy = new Peaks();
 
+    /** Whether the spans have overwritten one busy znode {@link #REPEATS} times, which a reset does not, however long it takes. */
+    private boolean rewrites;
+
     /** The greatest values of different seconds. The least of them is usual, since a few accidents cannot raise it. */
     private static final class Peaks {
         private final Map<Long, Long> bySecond = new HashMap<>();
@@ -70,6 +73,7 @@ final class Habit {
         // A reset beside a running worker also replaces young values of busy znodes, but it is soon over.
         boolean lasting = lifetimeMax >= SECOND_MILLIS;
         Map<Long, Long> perSecond = new HashMap<>();
+        Map<String, Integer> perZnode = new HashMap<>();
         for (Span span : spans) {
             if (span.lifetimeMillis() <= lifetimeMax && span.lifetimeMillis() < millisBetween(start, span)) {
                 long second = secondOf(span);
@@ -79,6 +83,9 @@ final class Habit {
                 if (span.busy() && lasting) {
                     busy.add(second, 0);
                 }
+                if (span.busy() && !span.path().equals(span.directory())) {
+                    rewrites |= perZnode.merge(span.path(), span.count(), Integer::sum) >= REPEATS;
+                }
             }
         }
         perSecond.forEach(volumes::add);
@@ -86,7 +93,7 @@ final class Habit {
 
     /** @param oneSession whether the spans have one session, which then has also written the values that are not kept */
     boolean isEstablished(boolean oneSession) {
-        return lifetimes.bySecond.size() == REPEATS || oneSession && busy.bySecond.size() >= BUSY_REPEATS;
+        return lifetimes.bySecond.size() == REPEATS || oneSession && (rewrites || busy.bySecond.size() >= BUSY_REPEATS);
     }
 
     /** @param complete whether all such transactions are recorded, so that their number per second means something */

@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +43,6 @@ import org.jspecify.annotations.Nullable;
  * closed to the client does another one follow, which leaves out that directory's descendants.
  */
 public final class TimelineScan implements UndoScan {
-    /** The reply has this many of the latest deletions, as many of the largest, and the same for changes. */
-    private static final int EVENTS_MAX = 25;
-
     /** A longer path is replaced by an ancestor, which bounds the scan's memory and the reply. */
     private static final int PATH_LENGTH_MAX = 200;
 
@@ -393,7 +389,7 @@ public final class TimelineScan implements UndoScan {
                 summarises ? chart.with(events, omitted) : null);
     }
 
-    /** Adds the latest, the largest and the folded events to the rows, and returns the number of the others. */
+    /** Adds the selected and the folded events to the rows, and returns the number of the others. */
     private int select(Activity activity, List<Event> all, List<PastEvent> rows) {
         Znode root = tree.get(top);
         List<Long> rootCreations =
@@ -401,19 +397,7 @@ public final class TimelineScan implements UndoScan {
         Truncation truncation = new Truncation(log, labels, rootCreations, activity.dropped());
         List<Event> matching =
                 all.stream().filter(event -> event.span().isIn(query)).toList();
-        Stream<Event> largest = matching.stream()
-                .sorted(Comparator.comparing(
-                        Event::span,
-                        Comparator.comparingInt(Span::missing)
-                                .thenComparingInt(Span::count)
-                                .reversed()));
-        List<Event> selected = Stream.of(
-                        matching.stream(),
-                        largest,
-                        matching.stream().filter(event -> event.span().root()))
-                .flatMap(events -> events.limit(EVENTS_MAX))
-                .distinct()
-                .toList();
+        List<Event> selected = Selection.of(matching, query.folded());
         for (Event event : selected) {
             Zxid earliest = activity.deletes ? Beginnings.earliest(event, all, incarnations, query.folded()) : null;
             rows.add(rowOf(activity, event, truncation, earliest));

@@ -268,6 +268,39 @@ class FoldedTimelineTest {
         assertThat(rows()).containsExactly("/app/state steadily changed by 10.0.0.1");
     }
 
+    private List<Client> workers(int count) {
+        return IntStream.range(0, count).mapToObj(i -> new Client("10.0.0.1")).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 5000", "200, 20000"})
+    void heartbeatsInManyDirectoriesFoldAlthoughOnlySecondsOfThemAreKept(int bytes, int millis) {
+        fill("/app/flags/f", 12);
+        new Client("10.0.0.2").inBatches(12, 1, i -> put("/app/flags/f" + i));
+        List<Client> workers = workers(40);
+        for (int i = 0; i < 2 * millis; i++) {
+            ZnodePath heartbeat = ZnodePath.of("/app/workers/w" + i % 40 + "/heartbeat");
+            workers.get(i % 40).write(new RecipeOperation.Put(heartbeat, new byte[bytes]));
+            peer.store.timeMillis += i % 2;
+        }
+
+        assertThat(rows())
+                .containsExactly("/app/flags 12 changed by 10.0.0.2", "/app/workers steadily changed by 10.0.0.1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/app/workers/w", "/app/w"})
+    void laterAndLargerEventsInOtherDirectoriesDoNotPushOutABadPush(String prefix) {
+        fill("/app/flags/f", 1);
+        new Client("10.0.0.2").write(put("/app/flags/f0"));
+        List<Client> workers = workers(40);
+        for (int i = 0; i < 4 * 40; i++) {
+            workers.get(i % 40).write(put(prefix + i % 40 + "/heartbeat"));
+        }
+
+        assertThat(rows()).contains("/app/flags/f0 1 changed by 10.0.0.2");
+    }
+
     @ParameterizedTest
     @CsvSource({"false, 1", "true, 1", "false, 40"})
     void aSteadyMarkerCastsNoDoubtOnARecursiveDelete(boolean sameSession, int minutes) {
