@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.past;
 
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -109,6 +111,7 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
                     .expand(page ->
                             page.next() == null ? Mono.empty() : addPage(pages, planner, page.at(), page.next()))
                     .last()
+                    .delayUntil(last -> addUnknown(pages, planner, last.at()))
                     .delayUntil(last -> skip(subtree, planner, skipped))
                     .publishOn(Schedulers.boundedElastic())
                     .map(last -> new PlannedRevert(
@@ -119,6 +122,20 @@ public record PlannedRevert(RevertPlan plan, PastPages pages, PointInTime at, Zx
                             options.partial(),
                             overview.zxid()));
         });
+    }
+
+    /** The pages of a revert to a point also omit the znodes that are as they were, so those have to be looked up. */
+    private static Mono<Void> addUnknown(PastPages pages, RevertPlanner planner, PointInTime at) {
+        return Flux.fromIterable(planner.unmatched())
+                .concatMap(path -> pages.deletedUpTo() != null
+                        ? Mono.just(path)
+                        : pages.znode(at, path, 0)
+                                .map(page -> page.entries().isEmpty())
+                                .onErrorReturn(NoNodeException.class, true)
+                                .filter(unknown -> unknown)
+                                .map(unknown -> path))
+                .doOnNext(planner::addUnknown)
+                .then();
     }
 
     /** The changes are read after the plan's pages, so that they include all that the plan has seen. */

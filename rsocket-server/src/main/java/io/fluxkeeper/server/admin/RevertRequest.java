@@ -9,9 +9,11 @@ import io.fluxkeeper.core.revert.RevertOptions;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.admin.AdminEndpoint.AdminRequestException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -100,14 +102,18 @@ record RevertRequest(
                 : null;
     }
 
-    /** The znodes to skip are not covered, so that a user can untick some without another preview. */
+    /** Covers every parameter that decides what is written, so that a code reverts nothing that its preview has not shown. */
     private String checksum(@Nullable PointInTime point, String zxid) {
         String target = deletion == null ? PastJson.point(Objects.requireNonNull(point)) : deletion.toString();
-        List<ZnodePath> except = options.except().stream().sorted().toList();
+        String selection = sorted(options.except()) + " " + sorted(skip) + " " + (only == null ? "all" : sorted(only));
         CRC32C checksum = new CRC32C();
-        checksum.update(List.of(zxid, path, target, options.reopen(), options.overwrite(), except)
+        checksum.update(List.of(zxid, path, target, options.reopen(), options.overwrite(), selection)
                 .toString()
                 .getBytes(StandardCharsets.UTF_8));
         return Long.toHexString(checksum.getValue());
+    }
+
+    private static String sorted(Collection<ZnodePath> paths) {
+        return new TreeSet<>(paths).toString();
     }
 }

@@ -259,6 +259,23 @@ class UndoRoutesTest {
     }
 
     @Test
+    void thePartialCodeOfSomeZnodesRevertsNoOthers() throws IOException {
+        put("/some/other", "good");
+        Zxid good = put("/some/config", "good");
+        List.of("/some/other", "/some/config").forEach(path -> put(path, "bad"));
+        String page = "/revert?path=/some&partial=1&at=" + good;
+        JsonNode preview = expect(200, "POST", page + "&only=1&preview=1", "/some/config");
+        String apply = page + "&code=" + preview.get("code").asText();
+
+        expect(409, "POST", apply);
+        expect(409, "POST", apply + "&only=1", "/some/config\n/some/other");
+        expect(409, "POST", withCode(page + "&skip=/some/other").replace("&skip=/some/other", ""));
+        expect(200, "POST", apply + "&only=1", "/some/config");
+
+        assertThat(List.of(text("/some/config"), text("/some/other"))).containsExactly("good", "bad");
+    }
+
+    @Test
     void theResultNamesTheParameterThatRestoresAZnodeThatWasCreatedAgain() throws IOException {
         put("/again/limit", "500");
         String page = "/revert?path=/again&deletion=" + deleteAll("/again");

@@ -38,6 +38,15 @@ final class PlannedZnode {
         this.value = value;
     }
 
+    /** Whether the znode did not exist then, and only its descendants keep the plan from deleting it. */
+    boolean staysForDescendants() {
+        return entry.status() == PastEntry.Status.KNOWN
+                && entry.then() == null
+                && !deletes
+                && blocked == null
+                && skipped == null;
+    }
+
     boolean hasSequentialName() {
         return SEQUENTIAL.matcher(entry.path().name()).find();
     }

@@ -183,6 +183,26 @@ public final class RevertPlanner {
         leftOut.put(top, "znodes below it may be missing, because the start of the deletion is not kept");
     }
 
+    /** Returns the paths of {@link RevertOptions#only} that no page has accounted for. Call this after the last page. */
+    public List<ZnodePath> unmatched() {
+        return options.only().stream()
+                .filter(path -> !nodes.containsKey(path) && !isLeftOut(path))
+                .toList();
+    }
+
+    private boolean isLeftOut(ZnodePath path) {
+        ZnodePath parent = path.parent();
+        return leftOut.containsKey(path) || parent != null && isLeftOut(parent);
+    }
+
+    /** Notes that a path of {@link #unmatched} names no znode to restore, so that a typing error is not taken for success. */
+    public void addUnknown(ZnodePath path) {
+        leftOut.put(
+                path,
+                (deletedUpTo == null ? "there is no such znode, then or now" : "the deletion did not remove it")
+                        + "; check its spelling");
+    }
+
     /** Leaves one znode as it is, but not its descendants. Call this after the last page. */
     public void skip(ZnodePath path, String reason) {
         PlannedZnode node = nodes.get(path);
@@ -255,6 +275,10 @@ public final class RevertPlanner {
         nodes.descendingMap().values().stream().filter(node -> node.deletes).forEachOrdered(restorer::delete);
         nodes.values().forEach(restorer::restore);
         if (selected != null) {
+            nodes.values().stream()
+                    .filter(PlannedZnode::staysForDescendants)
+                    .forEach(node -> restorer.leaveOut(
+                            node.entry.path(), "it stays, because its descendants are not selected or cannot be deleted"));
             restorer.reportOnly(selected);
         }
         return restorer.plan();

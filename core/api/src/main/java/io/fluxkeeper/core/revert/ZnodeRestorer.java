@@ -125,10 +125,15 @@ final class ZnodeRestorer {
         return !then.stat().czxid().equals(now.stat().czxid());
     }
 
+    /** Tools differ in whether they create a directory with null or with empty data. */
+    private static boolean areEmpty(PastZnode then, PastZnode now) {
+        return then.stat().dataLength() == 0 && now.stat().dataLength() == 0;
+    }
+
     /** A znode that was created again keeps its data, ACL and kind. It gets its counter back, which overwrites nothing. */
     private void keepSuccessor(PlannedZnode node, PastZnode then, PastZnode now) {
         List<String> differences = new ArrayList<>();
-        if (!node.entry.sameData()) {
+        if (!node.entry.sameData() && !areEmpty(then, now)) {
             differences.add("other data");
         }
         if (!RestoredAcl.isSame(then.acl(), now.acl())) {
@@ -137,10 +142,9 @@ final class ZnodeRestorer {
         if (!then.hasKindOf(now)) {
             differences.add("another kind");
         }
-        if (differences.isEmpty()
-                && restoresVersions()
-                && then.stat().version() > now.stat().version()) {
-            update(node, then, now); // rewrites the same data, to raise the version
+        boolean behind = restoresVersions() && then.stat().version() > now.stat().version();
+        if (differences.isEmpty() && (behind || !node.entry.sameData())) {
+            update(node, then, now); // raises the version, or restores null or empty data, and so overwrites nothing
             return;
         }
         if (!differences.isEmpty()) {
@@ -201,7 +205,7 @@ final class ZnodeRestorer {
         } else if (behind && version > now.stat().version() + operations.size()) {
             warnings.lowersVersion(entry.path());
         }
-        if (createdAgain && !entry.sameData()) {
+        if (createdAgain && !entry.sameData() && !areEmpty(then, now)) {
             warnings.deletes(entry.path());
         }
         if (entry.since() != null && entry.since().increased()) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -285,6 +286,49 @@ class UndeleteTest {
         run(0, "revert " + top + " --undelete --yes");
 
         assertThat(get(path)).isEqualTo("round 19");
+    }
+
+    @Test
+    void aMistypedOnlyIsLeftOut() {
+        put("/typo/same", "good");
+        long good = put("/typo/limit", "good");
+        put("/typo/limit", "bad");
+
+        assertThat(run(1, "revert /typo --yes --only /typo/limt --to " + good)).contains("/typo/limt", "spelling");
+        run(0, "revert /typo --yes --only /typo/same --to " + good);
+        run(1, "revert /typo --yes --only /typo/limit --only /typo/no/such --to " + good);
+        assertThat(get("/typo/limit")).isEqualTo("good");
+
+        run(0, "delete /typo/limit");
+        assertThat(run(1, "revert /typo --undelete --yes --only /typo/limt")).contains("/typo/limt", "spelling");
+        run(0, "revert /typo --undelete --yes --only /typo/limit");
+        run(0, "revert /typo --undelete --yes --only /typo/limit");
+    }
+
+    @Test
+    void aNewDirectoryWhoseChildrenAreNotNamedIsLeftOut() {
+        long good = put("/grown", "");
+        put("/grown/new/child", "");
+
+        assertThat(run(1, "revert /grown --yes --only /grown/new --to " + good)).contains("not selected");
+
+        run(0, "revert /grown --yes --only /grown/new --only /grown/new/child --to " + good);
+        assertThat(peer.children("/grown")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nullAndEmptyDataAreNoConflict(boolean wasNull) {
+        String top = "/blank-" + wasNull;
+        byte[] then = wasNull ? null : new byte[0];
+        client.raw().create(top, then).block(SOON);
+        put(top + "/limit", "500");
+        run(0, "delete -r " + top);
+        client.raw().create(top, wasNull ? new byte[0] : null).block(SOON);
+
+        assertThat(run(0, "revert " + top + " --undelete --yes")).doesNotContain("other data", "WARNING");
+
+        assertThat(client.raw().get(top).block(SOON).data()).isEqualTo(then);
     }
 
     @Test
