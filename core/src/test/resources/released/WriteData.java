@@ -134,6 +134,8 @@ final class WriteData {
         access(first);
         largeValues(first, "/large");
         recipes(first, "/recipes");
+        resetBusyValue(first, Unfinished.BUSY.get(0));
+        first.changeSettings(Map.of("zooKeeperExistsAcl", 0L)).block(PATIENCE);
         loseSession(first);
         first.close().block(PATIENCE); // an ended session with ephemerals
         for (int id = 1; id <= 3; id++) {
@@ -151,6 +153,7 @@ final class WriteData {
         int follower = follower();
         FluxkeeperClient third = connect(true);
         FluxkeeperClient anna = connectUserTo(follower);
+        resetBusyValue(third, Unfinished.BUSY.get(1));
         lastWrites(third);
         Unfinished.leaveLast(third);
         stop(follower);
@@ -304,6 +307,28 @@ final class WriteData {
         }
         client.multi(List.of(new RecipeOperation.Lock(ZnodePath.of(parent + "/lock"), LockKind.EXCLUSIVE, 1, 1, null)))
                 .block(PATIENCE);
+    }
+
+    /**
+     * An anonymous client uses up a busy znode's allowance, and two other kinds of author then replace its value. A later version that
+     * kept other values from the journal would arrive at another digest.
+     */
+    private void resetBusyValue(FluxkeeperClient operator, String path) {
+        FluxkeeperClient anonymous = FluxkeeperClient.builder()
+                .addresses(addresses())
+                .sessionTimeout(PATIENCE)
+                .connect()
+                .block(PATIENCE);
+        FluxkeeperClient anna = connect(true, "user", "anna:secret");
+        anonymous.createWithParents(path, null).block(PATIENCE);
+        for (int i = 0; i < 40; i++) {
+            anonymous.set(path, pattern(i < 10 ? i : 100_000 + i)).block(PATIENCE);
+        }
+        set(anonymous, path, "before the reset");
+        anonymous.create(path + "-before", null).block(PATIENCE);
+        set(anna, path, "reset");
+        set(operator, path, "reset again");
+        anonymous.close().then(anna.close()).block(PATIENCE);
     }
 
     /** Compresses well, and differs for each size. */

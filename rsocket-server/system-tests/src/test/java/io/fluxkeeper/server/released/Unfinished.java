@@ -19,6 +19,7 @@ import io.fluxkeeper.client.recipe.member.Services;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -52,7 +53,11 @@ public final class Unfinished {
             "tasks",
             "failures",
             "past",
-            "versions");
+            "versions",
+            "resets");
+
+    /** The busy znodes that {@code WriteData} resets: one for the state file, and one for the tail of the journal. */
+    public static final List<String> BUSY = List.of("/unfinished/busy/stored", "/unfinished/busy/journaled");
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -154,6 +159,17 @@ public final class Unfinished {
         return client.exists(VERSIONED + "/deleted").block(SOON).version();
     }
 
+    /** Returns a busy znode's value before its reset, and the clients that its timeline names. */
+    private static String reset(FluxkeeperClient client, String path) {
+        PastTree before = client.asOf(client.exists(path + "-before").block(SOON).czxid());
+        return before.get(path).block(SOON).text() + " by "
+                + client.timeline(path).block(SOON).stream()
+                        .map(PastEvent::by)
+                        .distinct()
+                        .sorted()
+                        .toList();
+    }
+
     private static void failOnce(FluxkeeperClient client, SharedQueue<String> queue, String element) {
         queue.put(client, element)
                 .thenMany(queue.consume(client, 1, taken -> Mono.error(new ArithmeticException("failed on purpose"))))
@@ -205,6 +221,7 @@ public final class Unfinished {
             case "failures" -> failures(client);
             case "past" -> past(client);
             case "versions" -> versions(client);
+            case "resets" -> BUSY.stream().map(path -> reset(client, path)).toList();
             default -> throw new IllegalArgumentException(what);
         };
         return what + " " + result;
