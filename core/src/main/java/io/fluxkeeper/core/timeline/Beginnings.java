@@ -14,7 +14,7 @@ final class Beginnings {
     /**
      * Returns the earlier transaction with which a deletion may have begun; null if there is none. An earlier deletion matters if the
      * root was not deleted since, and its znodes are still missing. So does the possible start of the same recursive delete, if it removed
-     * a different znode at one of the same paths.
+     * a znode whose path would otherwise be left with a different one.
      *
      * @param all the deletions in the subtree, newest first
      * @param incarnations the znodes that they have deleted
@@ -31,7 +31,7 @@ final class Beginnings {
             boolean nearby = start.timeMillis() - span.last().timeMillis() <= PastEvent.NEARBY_MILLIS;
             boolean sameSession = own.writer().hasSession()
                     && span.writer().hash() == own.writer().hash();
-            boolean sameCommand = nearby && !earlier.steady() && own.mayFinish(span);
+            boolean sameCommand = nearby && !earlier.steady() && own.sharesPathsWith(span) && own.mayFinish(span);
             if (span.first().zxid() < start.zxid()
                     && (nearby || sameSession)
                     && (!atOwnPath || own.sharesPathsWith(span))

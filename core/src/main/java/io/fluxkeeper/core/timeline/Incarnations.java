@@ -25,19 +25,28 @@ final class Incarnations {
     private final Group missing = new Group();
     private final Group existing = new Group();
 
-    /** For each transaction, the paths that it has deleted and a later one has deleted again; null until it is needed. */
+    /** For each transaction, the paths that it has deleted and that were created again; null until it is needed. */
     private @Nullable TreeMap<Long, List<Repeated>> repeated;
 
-    private record Delete(long zxid, long fingerprint) {}
+    /** @param differsNow whether a different znode is at the path now */
+    private record Delete(long zxid, long fingerprint, boolean differsNow) {}
 
-    private record Repeated(long fingerprint, List<Delete> later) {}
+    private record Repeated(Delete delete, List<Delete> later) {
+        boolean differsAfterRestoring(long firstZxid, long lastZxid) {
+            return later.stream()
+                    .filter(other -> other.zxid >= firstZxid && other.zxid <= lastZxid)
+                    .findFirst()
+                    .map(restored -> restored.fingerprint != delete.fingerprint)
+                    .orElse(delete.differsNow);
+        }
+    }
 
     private static final class Group {
         private final Map<Long, List<Delete>> byPath = new HashMap<>();
         private int size;
     }
 
-    /** Is equal for znodes with the same data, ACL and kind. */
+    /** Is equal for znodes with the same data, ACL, kind, version and counter. */
     static long fingerprint(Znode znode) {
         BlobRef blob = znode.blobRef();
         byte[] data = blob == null ? znode.data() : null;
@@ -50,12 +59,14 @@ final class Incarnations {
                 znode.dataLength(),
                 acl == null || acl.isEmpty() ? Set.of(Acl.OPEN) : Set.copyOf(acl),
                 znode.isContainer(),
-                znode.ttlMillis());
+                znode.ttlMillis(),
+                znode.version(),
+                znode.creates());
         return (blob == null ? checksum.getValue() : blob.checksum()) ^ ((long) rest << Integer.SIZE);
     }
 
     /** Adds a delete, in any order. Returns false if there is no room for it. */
-    boolean add(long pathHash, Span delete, long fingerprint) {
+    boolean add(long pathHash, Span delete, long fingerprint, boolean differsNow) {
         Group group = delete.missing() > 0 ? missing : existing;
         if (group.size >= DELETES_MAX) {
             return false;
@@ -65,7 +76,7 @@ final class Incarnations {
         while (index > 0 && deletes.get(index - 1).zxid > delete.first().zxid()) {
             index--;
         }
-        deletes.add(index, new Delete(delete.first().zxid(), fingerprint));
+        deletes.add(index, new Delete(delete.first().zxid(), fingerprint, differsNow));
         if (deletes.size() > PER_PATH_MAX) {
             deletes.remove(leastTelling(deletes));
         } else {
@@ -85,26 +96,24 @@ final class Incarnations {
         return 0;
     }
 
-    /** Whether the earlier deletion removed a znode that differs from the one that a range restores at its path. Ends the input. */
+    /** Whether the earlier deletion removed a znode that differs from the one that its path has once a range is restored. Ends the input. */
     boolean differ(Span earlier, long firstZxid, long lastZxid) {
         if (repeated == null) {
             repeated = index();
         }
         return repeated.subMap(earlier.first().zxid(), Math.min(earlier.last().zxid() + 1, firstZxid)).values().stream()
                 .flatMap(Collection::stream)
-                .anyMatch(path -> path.later.stream()
-                        .filter(delete -> delete.zxid >= firstZxid && delete.zxid <= lastZxid)
-                        .limit(1)
-                        .anyMatch(delete -> delete.fingerprint != path.fingerprint));
+                .anyMatch(path -> path.differsAfterRestoring(firstZxid, lastZxid));
     }
 
     private TreeMap<Long, List<Repeated>> index() {
         TreeMap<Long, List<Repeated>> index = new TreeMap<>();
         for (Group group : List.of(missing, existing)) {
             for (List<Delete> deletes : group.byPath.values()) {
-                for (int i = 0; i < deletes.size() - 1; i++) {
+                int createdAgain = deletes.size() - (deletes.get(deletes.size() - 1).differsNow ? 0 : 1);
+                for (int i = 0; i < createdAgain; i++) {
                     index.computeIfAbsent(deletes.get(i).zxid, zxid -> new ArrayList<>())
-                            .add(new Repeated(deletes.get(i).fingerprint, deletes.subList(i + 1, deletes.size())));
+                            .add(new Repeated(deletes.get(i), deletes.subList(i + 1, deletes.size())));
                 }
             }
         }

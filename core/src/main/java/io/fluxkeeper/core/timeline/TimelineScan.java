@@ -97,6 +97,7 @@ public final class TimelineScan implements UndoScan {
     private record Undecided(
             long pathHash,
             long fingerprint,
+            boolean differsNow,
             Span delete,
             @Nullable Span change) {}
 
@@ -274,15 +275,16 @@ public final class TimelineScan implements UndoScan {
                 : null;
         boolean mayBeDelete = record.isDelete() || record.tier() == Tier.UNRANKED;
         long fingerprint = readable && mayBeDelete ? Incarnations.fingerprint(znode) : 0;
+        boolean differsNow = readable && mayBeDelete && now != null && Incarnations.fingerprint(now) != fingerprint;
         if (record.isDelete()) {
-            countDelete(pathHash, fingerprint, delete);
+            countDelete(pathHash, fingerprint, differsNow, delete);
         } else if (record.tier() != Tier.UNRANKED || znode.isSameZnodeAs(now)) {
             countChange(change);
         }
         if (!znode.isSameZnodeAs(now)) {
             decide(
                     new Incarnation(pathHash, znode.czxid().value()),
-                    new Undecided(pathHash, fingerprint, delete, change),
+                    new Undecided(pathHash, fingerprint, differsNow, delete, change),
                     record.tier() == Tier.UNRANKED);
         }
     }
@@ -303,7 +305,7 @@ public final class TimelineScan implements UndoScan {
         if (undecided.size() > UNDECIDED_MAX) {
             Iterator<Undecided> oldest = undecided.values().iterator();
             Undecided decided = oldest.next();
-            countDelete(decided.pathHash, decided.fingerprint, decided.delete);
+            countDelete(decided.pathHash, decided.fingerprint, decided.differsNow, decided.delete);
             oldest.remove();
         }
     }
@@ -325,10 +327,10 @@ public final class TimelineScan implements UndoScan {
         return end <= top.length() ? top : path.substring(0, end);
     }
 
-    private void countDelete(long pathHash, long fingerprint, Span delete) {
+    private void countDelete(long pathHash, long fingerprint, boolean differsNow, Span delete) {
         add(deletes, delete);
         // A delete that cannot be compared supersedes none, so that the earlier one still raises a doubt.
-        if (!incarnations.add(pathHash, delete, fingerprint) || delete.missing() == 0) {
+        if (!incarnations.add(pathHash, delete, fingerprint, differsNow) || delete.missing() == 0) {
             return;
         }
         Span other = missing.get(pathHash);
@@ -365,7 +367,7 @@ public final class TimelineScan implements UndoScan {
         if (!(reply instanceof ServerReply.Past page)) {
             return reply;
         }
-        undecided.values().forEach(last -> countDelete(last.pathHash, last.fingerprint, last.delete));
+        undecided.values().forEach(last -> countDelete(last.pathHash, last.fingerprint, last.differsNow, last.delete));
         List<Event> deletions = deletes.finish();
         if (closedBytes > CLOSED_BYTES_MAX || closed.containsKey(top) && tree.get(top) == null && deletions.isEmpty()) {
             return ServerReply.Refused.at(

@@ -335,6 +335,20 @@ class FoldedTimelineTest {
     }
 
     @Test
+    void aDefaultThatIsCreatedAfterARecursiveDeleteDoesNotHideItsFirstPart() {
+        Client client = new Client("10.0.0.1");
+        peer.put("/app/limit", "500");
+        client.write(delete("/app/limit"));
+        Zxid first = peer.store.zxid;
+        peer.store.timeMillis += MINUTE;
+        client.write(delete("/app"));
+        peer.put("/app/limit", "10");
+
+        assertThat(timeline("/app", TimelineQuery.FOLDED).events().get(0).earliest())
+                .isEqualTo(first);
+    }
+
+    @Test
     void anotherSessionThatDeletesOneJobStandsOut() {
         Client consumer = new Client("127.0.0.1");
         run(MINUTE, 100, step -> passJob("/app/queue/job-", consumer));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.Revert;
+import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.revert.LeftOut;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -97,10 +99,15 @@ final class RecreatingPrograms {
             write(false);
         }
 
+        // Without a range, the command takes the obvious deletion, which must then restore as much as the true range.
+        Optional<Deletion> obvious =
+                Deletion.obvious(ensemble.await(operator.timeline(top.value()))).map(Deletion::of);
+        outcomes.add(obvious.isPresent() ? "obvious" : "in doubt");
+        Deletion deletion = obvious.orElse(new Deletion(first, last, false));
+
         boolean undeletes = random(4) > 0;
-        Zxid end = last;
         Planner planner = options -> undeletes
-                ? operator.previewUndelete(top.value(), first, end, options)
+                ? operator.previewUndelete(top.value(), deletion.first(), deletion.last(), options)
                 : operator.asOf(start).previewRevert(top.value(), options);
         List<LeftOut> leftOut = revert(planner, new RevertOptions(false, false, List.of()), before);
         outcomes.add(leftOut.isEmpty() ? "whole" : "left out");

@@ -142,7 +142,7 @@ class UndoModelTest {
             for (int accident = 0; accident < ACCIDENTS; accident++) {
                 programs.deleteAndUndo(ZnodePath.of("/app-" + accident));
             }
-            assertThat(programs.outcomes).contains("whole", "left out");
+            assertThat(programs.outcomes).contains("whole", "left out", "obvious");
         });
     }
 
