@@ -36,7 +36,9 @@ final class Beginnings {
                     && (nearby || sameSession)
                     && (!atOwnPath || own.sharesPathsWith(span))
                     && (span.missing() > 0
-                            || sameCommand && incarnations.differ(span, start.zxid(), own.last().zxid()))) {
+                            || sameCommand
+                                    && incarnations.differ(
+                                            span, start.zxid(), own.last().zxid()))) {
                 start = span.first();
             }
         }

@@ -53,7 +53,22 @@ record Span(
 
     /** What to add to this delete once a later one of its path is known, which accounts for the missing znode. */
     Span superseded() {
-        return new Span(first, last, 0, 0, -missing, missing, oldestCzxid, root, reaped, 0, path, directory, lifetimeMillis, busy, writer);
+        return new Span(
+                first,
+                last,
+                0,
+                0,
+                -missing,
+                missing,
+                oldestCzxid,
+                root,
+                reaped,
+                0,
+                path,
+                directory,
+                lifetimeMillis,
+                busy,
+                writer);
     }
 
     Span plus(Span other) {

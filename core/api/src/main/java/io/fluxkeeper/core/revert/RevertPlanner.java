@@ -278,7 +278,8 @@ public final class RevertPlanner {
             nodes.values().stream()
                     .filter(PlannedZnode::staysForDescendants)
                     .forEach(node -> restorer.leaveOut(
-                            node.entry.path(), "it stays, because its descendants are not selected or cannot be deleted"));
+                            node.entry.path(),
+                            "it stays, because its descendants are not selected or cannot be deleted"));
             restorer.reportOnly(selected);
         }
         return restorer.plan();

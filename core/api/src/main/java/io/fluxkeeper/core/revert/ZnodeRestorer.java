@@ -142,7 +142,8 @@ final class ZnodeRestorer {
         if (!then.hasKindOf(now)) {
             differences.add("another kind");
         }
-        boolean behind = restoresVersions() && then.stat().version() > now.stat().version();
+        boolean behind =
+                restoresVersions() && then.stat().version() > now.stat().version();
         if (differences.isEmpty() && (behind || !node.entry.sameData())) {
             update(node, then, now); // raises the version, or restores null or empty data, and so overwrites nothing
             return;

@@ -161,7 +161,8 @@ public final class Unfinished {
 
     /** Returns a busy znode's value before its reset, and the clients that its timeline names. */
     private static String reset(FluxkeeperClient client, String path) {
-        PastTree before = client.asOf(client.exists(path + "-before").block(SOON).czxid());
+        PastTree before =
+                client.asOf(client.exists(path + "-before").block(SOON).czxid());
         return before.get(path).block(SOON).text() + " by "
                 + client.timeline(path).block(SOON).stream()
                         .map(PastEvent::by)
