@@ -142,6 +142,10 @@ public final class Benchmark {
         List<Long> peaks = servers.stream()
                 .map(server -> ResourceUsage.peakMegabytes(server.pid()))
                 .toList();
+        String report = znodes.verify();
+        if (!report.isEmpty()) {
+            out.println("Checked: " + report + ".");
+        }
         if (own == null) {
             znodes.clear();
         }

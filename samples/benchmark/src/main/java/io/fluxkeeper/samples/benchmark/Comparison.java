@@ -6,10 +6,14 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Compares services in alternating rounds, so that a temporary slowdown of the machine affects all of them. Each
@@ -17,6 +21,9 @@ import java.util.stream.IntStream;
  */
 final class Comparison {
     private static final long ROUND_MILLIS = 1_000;
+
+    /** A round on a large tree is longer, so that checkpoints run beside the load and not only after it. */
+    private static final long LARGE_TREE_ROUND_MILLIS = 5_000;
 
     /** How long one service is warmed up before the next service takes its turn. */
     private static final long TURN_MILLIS = 5_000;
@@ -28,9 +35,9 @@ final class Comparison {
     /**
      * The results of one service in one launch.
      *
-     * @param stages one result for each workload
+     * @param stages the result of each workload that the service takes part in
      */
-    private record Result(StartCost start, List<Launch> stages) {}
+    private record Result(StartCost start, Map<Options, Launch> stages) {}
 
     /** @param stages the workloads that each launch runs, in order */
     Comparison(Options options, List<Options> stages, PrintStream out) {
@@ -57,7 +64,7 @@ final class Comparison {
                 out.printf(Locale.ROOT, "%nLaunch %d of %d ...%n", i, options.launches);
                 floors.add(LatencyFloor.measure(group.directory()));
                 launches.add(launch(competitors, i));
-                print(competitors.stream().map(ServiceSpec::name).toList(), launches, floors);
+                print(competitors, launches, floors);
             }
         }
     }
@@ -80,17 +87,24 @@ final class Comparison {
             }
             List<RunningService> contenders = inOrderOf(launch, started);
             List<Result> results = contenders.stream()
-                    .map(contender -> new Result(contender.startCost(), new ArrayList<>()))
+                    .map(contender -> new Result(contender.startCost(), new HashMap<>()))
                     .toList();
             for (Options stage : stages) {
-                measure(stage, started);
+                List<Integer> taking = takingPart(stage, competitors);
+                measure(stage, inOrderOf(launch, taking.stream().map(contenders::get).toList()));
                 List<Long> rates = new ArrayList<>();
-                for (int i = 0; i < contenders.size(); i++) {
+                for (int i : taking) {
                     Launch measured = contenders.get(i).measured();
-                    results.get(i).stages().add(measured);
+                    results.get(i).stages().put(stage, measured);
                     rates.add(Math.round(Statistics.median(measured.rates())));
                 }
                 out.println(ComparisonTable.label(stage) + ": " + rates + " operations/s");
+                for (int i : taking) {
+                    String report = contenders.get(i).finish();
+                    if (!report.isEmpty()) {
+                        out.println("    " + competitors.get(i).name() + ": " + report);
+                    }
+                }
             }
             return results;
         } finally {
@@ -98,6 +112,14 @@ final class Comparison {
                 contender.close();
             }
         }
+    }
+
+    /** The indexes of the services whose client library runs the workload. This build is always among them. */
+    static List<Integer> takingPart(Options stage, List<ServiceSpec> competitors) {
+        return IntStream.range(0, competitors.size())
+                .filter(i -> stage.workload.runsWith(competitors.get(i).client()))
+                .boxed()
+                .toList();
     }
 
     private static void measure(Options stage, List<RunningService> contenders)
@@ -113,29 +135,36 @@ final class Comparison {
         for (RunningService contender : contenders) {
             contender.settle();
         }
-        contenders.forEach(RunningService::startMeasuring);
+        for (RunningService contender : contenders) {
+            contender.startMeasuring();
+        }
+        long roundMillis = stage.workload.hasLargeTree() ? LARGE_TREE_ROUND_MILLIS : ROUND_MILLIS;
         List<RunningService> turns = new ArrayList<>(contenders);
-        for (int i = 0; i < stage.seconds; i++) {
+        for (long left = stage.seconds * 1_000L; left > 0; left -= roundMillis) {
             for (RunningService contender : turns) {
-                contender.round(ROUND_MILLIS);
+                contender.round(Math.min(roundMillis, left));
             }
             Collections.reverse(turns);
         }
     }
 
-    private void print(List<String> names, List<List<Result>> launches, List<LatencyFloor> floors) {
+    private void print(List<ServiceSpec> competitors, List<List<Result>> launches, List<LatencyFloor> floors) {
+        List<String> names = competitors.stream().map(ServiceSpec::name).toList();
         out.println();
         ComparisonTable.header().forEach(out::println);
-        for (int i = 0; i < stages.size(); i++) {
-            int stage = i;
+        for (Options stage : stages) {
+            List<Integer> taking = takingPart(stage, competitors);
             ComparisonTable.rows(
-                            stages.get(stage),
-                            names,
-                            byService(launches, result -> result.stages().get(stage)))
+                            stage,
+                            taking.stream().map(names::get).toList(),
+                            byService(
+                                    taking.stream(),
+                                    launches,
+                                    result -> Objects.requireNonNull(result.stages().get(stage))))
                     .forEach(out::println);
         }
         out.println();
-        ComparisonTable.starts(names, byService(launches, Result::start)).forEach(out::println);
+        ComparisonTable.starts(names, byService(IntStream.range(0, names.size()).boxed(), launches, Result::start)).forEach(out::println);
         out.println();
         out.println(ComparisonTable.floor(floors));
     }
@@ -143,9 +172,8 @@ final class Comparison {
     /**
      * Extracts one value from each result, and groups the values by service. Each inner list has one value per launch.
      */
-    private static <T> List<List<T>> byService(List<List<Result>> launches, Function<Result, T> part) {
-        return IntStream.range(0, launches.get(0).size())
-                .mapToObj(service -> launches.stream()
+    private static <T> List<List<T>> byService(Stream<Integer> services, List<List<Result>> launches, Function<Result, T> part) {
+        return services.map(service -> launches.stream()
                         .map(launch -> part.apply(launch.get(service)))
                         .toList())
                 .toList();

@@ -15,7 +15,7 @@ final class ComparisonTable {
     private static final String HEADER =
             "| workload, bytes, connections / in flight | service | operations/s | launches | ratio | p50 ms"
                     + " | p99 ms | server CPU µs/op | without compiler | client CPU µs/op | paused % | written bytes/op | memory of each server, MB"
-                    + " | CPU ratio |";
+                    + " | CPU ratio | network bytes/op | longest pause ms |";
 
     private static final String START_HEADER =
             "| service | empty server, CPU s | ratio | memory, MB | one command, CPU s | ratio |";
@@ -34,6 +34,9 @@ final class ComparisonTable {
                         stage.valueBytes,
                         stage.connections,
                         stage.slots())
+                + (stage.workload == Workload.LIST || stage.workload.hasLargeTree()
+                        ? String.format(Locale.ROOT, ", %,d znodes", stage.keys)
+                        : "")
                 + (stage.warmupSeconds == 0 ? ", no warm-up" : "");
     }
 
@@ -98,6 +101,8 @@ final class ComparisonTable {
             ratios.add(ratio(of.get(i), first.get(i)));
             cpuRatios.add(of.get(i).withoutCompilerMicros() / first.get(i).withoutCompilerMicros());
         }
+        double longestPause =
+                Statistics.greatest(of.stream().map(Launch::longestPauseMillis).toList());
         Histogram latencies = new Histogram(3);
         of.forEach(launch -> latencies.add(launch.latencies()));
         return "| "
@@ -118,7 +123,9 @@ final class ComparisonTable {
                         of.get(of.size() - 1).peakMegabytes().stream()
                                 .map(String::valueOf)
                                 .collect(Collectors.joining(" / ")),
-                        withSpread(cpuRatios))
+                        withSpread(cpuRatios),
+                        median("%,.0f", of, Launch::networkBytes),
+                        longestPause < 0 ? "-" : text("%.0f", longestPause))
                 + " |";
     }
 

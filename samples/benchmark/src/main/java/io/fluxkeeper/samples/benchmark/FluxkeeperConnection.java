@@ -3,18 +3,24 @@ package io.fluxkeeper.samples.benchmark;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NotEmptyException;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.CreateMode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -53,6 +59,35 @@ final class FluxkeeperConnection implements ZoneConnection {
     @Override
     public Mono<?> delete(String path) {
         return client.delete(path);
+    }
+
+    @Override
+    public Mono<?> transaction(List<Write> writes) {
+        MultiBuilder multi = client.multi();
+        for (Write write : writes) {
+            multi = switch (write.kind()) {
+                case CREATE -> multi.create(write.path(), write.value(), CreateMode.PERSISTENT);
+                case SET -> multi.set(write.path(), write.value(), Operation.ANY_VERSION);
+                case DELETE -> multi.delete(write.path(), Operation.ANY_VERSION);
+            };
+        }
+        return multi.commit();
+    }
+
+    @Override
+    public Mono<Long> countChildren(String path) {
+        return client.at(path).childNames().count();
+    }
+
+    @Override
+    public Flux<Long> changes(String path, boolean subtree, Runnable onStart) {
+        return client.watch(subtree ? WatchSpec.subtree(path) : WatchSpec.znode(path), onStart)
+                .map(event -> {
+                    if (!(event instanceof TreeEvent.Changed)) {
+                        throw new IllegalStateException("a watch has missed changes, and received " + event);
+                    }
+                    return event.zxid().value();
+                });
     }
 
     @Override

@@ -47,12 +47,7 @@ final class GcLog {
         return "-Xlog:gc,gc+phases:file=" + file + ":uptime,timemillis,level,tags:filecount=0";
     }
 
-    /** Returns the total GC pause time since the last call, in milliseconds. */
-    double pausedMillis() throws IOException {
-        return drain().pauses().stream().mapToDouble(Pause::millis).sum();
-    }
-
-    /** Summarizes the complete lines since the last call of either method. */
+    /** Summarizes the complete lines since the last call. */
     Summary drain() throws IOException {
         String text = Files.readString(file);
         int end = text.lastIndexOf('\n') + 1;

@@ -3,9 +3,13 @@ package io.fluxkeeper.samples.benchmark;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The znode paths that the workloads read and write. All clients use the same paths. */
+/** The znode paths that the workloads read and write. All clients use the same paths. A {@link LargeTree} has its own. */
 final class Keys {
     static final String ROOT = "/fluxkeeper-benchmark";
+
+    /** The znode that watchers watch, and the parent of their keys. It keeps the set-up's writes to the root from them. */
+    static final String WATCHED = ROOT + "/watched";
+
     static final long SEED = 42;
 
     private static final int READS_OF_TEN = 9;
@@ -13,9 +17,10 @@ final class Keys {
     private final String[] paths;
 
     Keys(Options options) {
-        paths = new String[options.keys];
+        String parent = options.workload.hasWatchers() ? WATCHED : ROOT;
+        paths = new String[options.workload.hasLargeTree() ? 0 : options.keys];
         for (int i = 0; i < paths.length; i++) {
-            paths[i] = ROOT + "/key-" + i;
+            paths[i] = parent + "/key-" + i;
         }
     }
 

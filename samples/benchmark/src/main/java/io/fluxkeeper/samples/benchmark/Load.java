@@ -30,6 +30,17 @@ final class Load {
 
     private volatile boolean running;
 
+    private final int operationsPerRequest;
+
+    Load() {
+        this(1);
+    }
+
+    /** @param operationsPerRequest the number of operations that a request counts as, each with its latency */
+    Load(int operationsPerRequest) {
+        this.operationsPerRequest = operationsPerRequest;
+    }
+
     /**
      * Adds a connection to the load.
      *
@@ -147,7 +158,8 @@ final class Load {
 
         @Override
         public void onComplete() {
-            recorder.recordValue(Math.min(System.nanoTime() - sentNanos, LATENCY_NANOS_MAX));
+            recorder.recordValueWithCount(
+                    Math.min(System.nanoTime() - sentNanos, LATENCY_NANOS_MAX), operationsPerRequest);
             next();
         }
     }

@@ -1,10 +1,12 @@
 package io.fluxkeeper.samples.benchmark;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -29,6 +31,20 @@ interface LoadConnection {
 
     Mono<?> delete(String path);
 
+    /** Applies the writes atomically, as one multi. */
+    Mono<?> transaction(List<Write> writes);
+
+    /** Lists the names of all children, and emits their number. */
+    Mono<Long> countChildren(String path);
+
+    /**
+     * Watches a znode or its descendants, and emits the zxid or revision of each change. Fails if the library reports
+     * that events may be missing.
+     *
+     * @param onStart called once the watch is active
+     */
+    Flux<Long> changes(String path, boolean subtree, Runnable onStart);
+
     /** Acquires the exclusive lock and releases it. */
     Mono<?> lockAndUnlock(String path);
 
@@ -49,6 +65,16 @@ interface LoadConnection {
     Mono<?> clear(String root);
 
     void close();
+
+    /** One operation of a multi. A delete ignores the value. */
+    @SuppressWarnings("ArrayRecordComponent") // the value is never changed or compared
+    record Write(Kind kind, String path, byte[] value) {
+        enum Kind {
+            CREATE,
+            SET,
+            DELETE
+        }
+    }
 
     /** The means to put an element into a queue, and to stop this connection's consumer. */
     record OpenQueue(Function<String, Mono<?>> put, Disposable consumer) {}

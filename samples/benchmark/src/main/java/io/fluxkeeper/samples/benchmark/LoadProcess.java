@@ -11,12 +11,15 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link LoadChild} of the closed-loop workloads. An input line holds either the options of the next workload, or
- * the length of a round in milliseconds.
+ * The {@link LoadChild} of the closed-loop workloads. For each workload, the input has a line with its options, a line
+ * for each round with its length in milliseconds, and {@link #FINISH}.
  */
 public final class LoadProcess {
     /** Separates the options in an input line. It is a tab, because a path may contain spaces. */
     static final String SEPARATOR = "\t";
+
+    /** Ends a workload. The answer is the result of {@link ZnodeLoad#verify}. */
+    static final String FINISH = "finish";
 
     private LoadProcess() {}
 
@@ -30,17 +33,22 @@ public final class LoadProcess {
     }
 
     private static void serve(Client client, BufferedReader input) throws IOException, InterruptedException {
-        String line = input.readLine();
-        while (line != null) {
+        Options previous = null;
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
             Options options = Options.parse(line.split(SEPARATOR));
             ZnodeLoad znodes = new ZnodeLoad(options, options.connect, client);
-            znodes.fill();
+            if (previous == null || !options.sharesTreeWith(previous)) {
+                znodes.fill();
+            }
             Load load = znodes.load();
             LoadChild.answer("ready");
-            for (line = input.readLine(); line != null && !line.contains(SEPARATOR); line = input.readLine()) {
-                LoadChild.answer(round(load, Long.parseLong(line)));
+            for (String next = input.readLine(); next != null && !next.equals(FINISH); next = input.readLine()) {
+                LoadChild.answer(round(load, Long.parseLong(next)));
             }
+            String report = znodes.verify();
             znodes.close();
+            LoadChild.answer(report);
+            previous = options;
         }
     }
 

@@ -33,7 +33,12 @@ final class Options {
             description = "The workload: get, set, create (alternating creates and deletes),"
                     + " mixed (9 gets per set), single (one set at a time),"
                     + " lock (all connections contend for one lock), paths (each lock on a new path),"
-                    + " queue (each connection is a producer and a consumer), or echo (bare RSocket).")
+                    + " queue (each connection is a producer and a consumer),"
+                    + " watch (each connection watches one znode; counts events),"
+                    + " stalled (the same, and one more watcher stops requesting),"
+                    + " subtree (each connection watches all keys; counts sets), list (the names of all keys),"
+                    + " scatter (sets in a large tree), multi (the same in multis of 100),"
+                    + " replace (deletes and creates in multis of 100), or echo (bare RSocket).")
     Workload workload = Workload.GET;
 
     @Option(
@@ -54,7 +59,7 @@ final class Options {
     @Option(names = "--keys", paramLabel = "N", description = "Number of znodes to read and write. Default: 10000")
     int keys = 10_000;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Number of one-second measurement rounds. Default: 10")
+    @Option(names = "--seconds", paramLabel = "N", description = "Measurement time in seconds. Default: 10")
     int seconds = 10;
 
     @Option(
@@ -156,10 +161,14 @@ final class Options {
         require(plan == null || against != null, "--plan requires --against");
         atLeast("--connections", 1, connections);
         require(
-                inFlight >= connections || workload == Workload.SINGLE || workload == Workload.LOCK,
+                inFlight >= connections
+                        || workload == Workload.SINGLE
+                        || workload == Workload.LOCK
+                        || workload.hasWatchers(),
                 "--in-flight must be at least --connections (%d), not %d",
                 connections,
                 inFlight);
+        atLeast("--in-flight", 1, slots());
         require(valueBytes >= 0 && valueBytes <= 1_000_000, "--value-bytes must be 0 to 1000000, not %d", valueBytes);
         atLeast("--keys", 1, keys);
         atLeast("--seconds", 1, seconds);
@@ -210,6 +219,23 @@ final class Options {
             case LOCK -> connections;
             default -> inFlight;
         };
+    }
+
+    /** The number of operations that one completed request counts as. */
+    int operationsPerRequest() {
+        return switch (workload) {
+            case WATCH, STALLED -> connections;
+            case MULTI, REPLACE -> LargeTree.OPERATIONS_PER_MULTI;
+            default -> 1;
+        };
+    }
+
+    /** Whether this workload can use the znodes that an earlier one has left, instead of creating them again. */
+    boolean sharesTreeWith(Options earlier) {
+        return workload.hasLargeTree()
+                && earlier.workload.hasLargeTree()
+                && keys == earlier.keys
+                && valueBytes == earlier.valueBytes;
     }
 
     /** The number of requests that the connection with this index keeps in flight. */

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 
 /** Encodes a flat Protocol Buffers message. */
 final class ProtobufMessage {
-    private static final int VARINT = 0;
-    private static final int LENGTH_DELIMITED = 2;
+    static final int VARINT = 0;
+    static final int LENGTH_DELIMITED = 2;
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

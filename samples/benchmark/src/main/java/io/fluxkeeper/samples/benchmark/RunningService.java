@@ -22,7 +22,9 @@ final class RunningService implements AutoCloseable {
     private long compilerBefore;
     private long clientCpuMicros;
     private long writtenBytes;
+    private long networkBytes;
     private double pausedMillis;
+    private double longestPauseMillis;
 
     /**
      * The results of one workload in one launch.
@@ -34,6 +36,8 @@ final class RunningService implements AutoCloseable {
      * @param pausedPercent the share of time spent in GC pauses, averaged over the servers; negative if unknown
      * @param writtenBytes bytes written to disk per operation, by all servers; negative if unknown
      * @param peakMegabytes peak resident memory of each server since its start
+     * @param networkBytes bytes sent over the loopback interface per operation; negative if unknown
+     * @param longestPauseMillis the longest GC pause of any server, also between rounds; negative if unknown
      */
     record Launch(
             List<Double> rates,
@@ -43,7 +47,9 @@ final class RunningService implements AutoCloseable {
             double clientCpuMicros,
             double pausedPercent,
             double writtenBytes,
-            List<Long> peakMegabytes) {}
+            List<Long> peakMegabytes,
+            double networkBytes,
+            double longestPauseMillis) {}
 
     private RunningService(ProcessGroup group, EnsembleLauncher.Running ensemble, StartCost startCost, LoadChild load) {
         this.group = group;
@@ -70,7 +76,16 @@ final class RunningService implements AutoCloseable {
         return startCost;
     }
 
-    /** Sets up the connections and znodes for a workload, replacing those of the previous workload. */
+    /**
+     * Ends the workload with its final checks, and closes its connections.
+     *
+     * @return a sentence about those checks; empty if the workload has nothing to report
+     */
+    String finish() throws IOException {
+        return load.send(LoadProcess.FINISH);
+    }
+
+    /** Sets up the connections and znodes for a workload. The previous workload must be finished. */
     void prepare(Options stage) throws IOException {
         load.send(String.join(
                 LoadProcess.SEPARATOR, stage.loadProcessArgs(ensemble.addresses(), ensemble.certificate())));
@@ -89,7 +104,10 @@ final class RunningService implements AutoCloseable {
      * Resets the counters and starts measuring. Server CPU time between rounds is included, because servers may defer
      * work for seconds.
      */
-    void startMeasuring() {
+    void startMeasuring() throws IOException {
+        paused();
+        longestPauseMillis = 0;
+        networkBytes = 0;
         rates.clear();
         latencies.reset();
         nanos = 0;
@@ -104,7 +122,9 @@ final class RunningService implements AutoCloseable {
         long client = ResourceUsage.cpuMicros(List.of(load.handle()));
         long written = DiskCounter.writtenBytes(group.directory());
         paused();
+        long sent = LoopbackCounter.sentBytes();
         Answer answer = run(millis);
+        networkBytes += sent < 0 ? -1 : LoopbackCounter.sentBytes() - sent;
         pausedMillis += paused();
         settle();
 
@@ -120,16 +140,20 @@ final class RunningService implements AutoCloseable {
         Settling.await(() -> ResourceUsage.cpuMicros(servers), Thread::sleep);
     }
 
-    /** The total GC pause time of all servers since the last call. */
+    /** The total GC pause time of all servers since the last call. Also notes the longest pause. */
     private double paused() throws IOException {
         double sum = 0;
         for (GcLog log : ensemble.pauses()) {
-            sum += log.pausedMillis();
+            for (GcLog.Pause pause : log.drain().pauses()) {
+                sum += pause.millis();
+                longestPauseMillis = Math.max(longestPauseMillis, pause.millis());
+            }
         }
         return sum;
     }
 
-    Launch measured() {
+    Launch measured() throws IOException {
+        paused();
         double operations = Math.max(1, latencies.getTotalCount());
         long serverCpuMicros = ResourceUsage.cpuMicros(servers) - serverCpuBefore;
         long compilerMicros = ResourceUsage.compilerMicros(servers) - compilerBefore;
@@ -143,7 +167,9 @@ final class RunningService implements AutoCloseable {
                 writtenBytes / operations,
                 servers.stream()
                         .map(server -> ResourceUsage.peakMegabytes(server.pid()))
-                        .toList());
+                        .toList(),
+                networkBytes / operations,
+                ensemble.pauses().isEmpty() ? -1 : longestPauseMillis);
     }
 
     @Override

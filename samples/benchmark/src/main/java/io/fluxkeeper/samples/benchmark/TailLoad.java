@@ -98,7 +98,7 @@ public final class TailLoad {
         long began = System.nanoTime();
         OpenLoop.run(rate, (long) rate * seconds, number -> {
             int key = random.nextInt(tree.keys());
-            String path = TailTree.path(key);
+            String path = LargeTree.path(key);
             int second = (int) (number / rate);
             return random.nextInt(rate) < setsPerSecond
                     ? new OpenLoop.Request(

@@ -10,7 +10,6 @@ import reactor.core.publisher.Flux;
 /** The znodes of {@link Tail}, and the multis that create them and fill the servers' logs. */
 record TailTree(int keys) {
     private static final int OPERATIONS_PER_MULTI = 500;
-    private static final int CHILDREN_PER_PARENT = 1_000;
     private static final int KEYS_PER_BLOB = 100;
     private static final byte[] SMALL = new byte[100];
     private static final byte[] BLOB = new byte[2_000];
@@ -21,26 +20,16 @@ record TailTree(int keys) {
     /** The rest of the undo log's room is twice the tree's size, and so is a minute's allowance for sets. The excess makes up for the briefest values, which it skips. */
     private static final double SETS_PER_KEY = 2.6;
 
-    static String path(int key) {
-        return parent(key / CHILDREN_PER_PARENT) + "/key-" + key % CHILDREN_PER_PARENT;
-    }
-
-    private static String parent(int number) {
-        return Keys.ROOT + "/" + number;
-    }
-
     static byte[] value(int key) {
         return (key + 1) % KEYS_PER_BLOB == 0 ? BLOB : SMALL;
     }
 
     Flux<List<Op>> parents() {
-        return Flux.range(0, (keys - 1) / CHILDREN_PER_PARENT + 1)
-                .map(number -> create(parent(number), SMALL))
-                .buffer(OPERATIONS_PER_MULTI);
+        return new LargeTree(keys).parents().map(path -> create(path, SMALL)).buffer(OPERATIONS_PER_MULTI);
     }
 
     Flux<List<Op>> leaves() {
-        return Flux.range(0, keys).map(key -> create(path(key), value(key))).buffer(OPERATIONS_PER_MULTI);
+        return Flux.range(0, keys).map(key -> create(LargeTree.path(key), value(key))).buffer(OPERATIONS_PER_MULTI);
     }
 
     /** Scattered writes, which are the same for every service. Each multi leaves the tree complete. */
@@ -50,8 +39,8 @@ record TailTree(int keys) {
                 .concatMapIterable(number -> {
                     int key = random.nextInt(keys);
                     return number < REPLACEMENTS
-                            ? List.of(Op.delete(path(key), -1), create(path(key), value(key)))
-                            : List.of(Op.setData(path(key), value(key), -1));
+                            ? List.of(Op.delete(LargeTree.path(key), -1), create(LargeTree.path(key), value(key)))
+                            : List.of(Op.setData(LargeTree.path(key), value(key), -1));
                 })
                 .buffer(OPERATIONS_PER_MULTI);
     }

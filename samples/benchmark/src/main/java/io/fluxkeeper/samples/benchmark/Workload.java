@@ -1,5 +1,7 @@
 package io.fluxkeeper.samples.benchmark;
 
+import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
+
 /** The operations that the benchmark repeats. Keys are chosen uniformly at random. */
 enum Workload {
     /** Reads of existing znodes. */
@@ -24,6 +26,37 @@ enum Workload {
      * put until a consumer has done the element's work.
      */
     QUEUE,
+    /** Sets of one znode that every connection watches. Each event at each watcher counts as one operation. */
+    WATCH,
+    /** Like {@link #WATCH}, with one more watcher that requests no events until the end. */
+    STALLED,
+    /** Sets in a subtree that every connection watches. A set lasts until all watchers have its event. */
+    SUBTREE,
+    /** Lists the names of all keys, which are the children of one znode. */
+    LIST,
+    /** Sets in a {@link LargeTree}, one per request. */
+    SCATTER,
+    /** Multis of sets in a {@link LargeTree}. Each set counts as one operation. */
+    MULTI,
+    /** Multis of deletes and creates in a {@link LargeTree}. Each delete and each create counts as one operation. */
+    REPLACE,
     /** A bare RSocket request-response echo, which shows the limit of the transport on this machine. */
-    ECHO
+    ECHO;
+
+    boolean hasWatchers() {
+        return this == WATCH || this == STALLED || this == SUBTREE;
+    }
+
+    boolean hasLargeTree() {
+        return this == SCATTER || this == MULTI || this == REPLACE;
+    }
+
+    /** Whether the benchmark has this workload for the client library. */
+    boolean runsWith(Client client) {
+        return switch (this) {
+            case STALLED -> client == Client.FLUXKEEPER;
+            case QUEUE, LIST, SCATTER, MULTI, REPLACE -> client != Client.ETCD;
+            default -> true;
+        };
+    }
 }

@@ -17,11 +17,15 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.NoNodeException;
 import org.apache.zookeeper.KeeperException.NotEmptyException;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
@@ -100,6 +104,51 @@ final class ZooKeeperConnection implements ZoneConnection {
     Mono<?> multi(List<Op> operations) {
         return new Request(context ->
                 client.multi(operations, (code, path, same, results) -> answered(code, path, same), context));
+    }
+
+    @Override
+    public Mono<?> transaction(List<Write> writes) {
+        return multi(writes.stream().map(ZooKeeperConnection::operation).toList());
+    }
+
+    private static Op operation(Write write) {
+        return switch (write.kind()) {
+            case CREATE -> Op.create(write.path(), write.value(), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            case SET -> Op.setData(write.path(), write.value(), ANY_VERSION);
+            case DELETE -> Op.delete(write.path(), ANY_VERSION);
+        };
+    }
+
+    @Override
+    public Mono<Long> countChildren(String path) {
+        return Mono.create(count -> client.getChildren(
+                path,
+                false,
+                (code, same, context, names) -> {
+                    if (code == 0) {
+                        count.success((long) names.size());
+                    } else {
+                        count.error(KeeperException.create(KeeperException.Code.get(code), path));
+                    }
+                },
+                count));
+    }
+
+    @Override
+    public Flux<Long> changes(String path, boolean subtree, Runnable onStart) {
+        AddWatchMode mode = subtree ? AddWatchMode.PERSISTENT_RECURSIVE : AddWatchMode.PERSISTENT;
+        return Flux.create(changes -> new Request(
+                        context -> client.addWatch(path, event -> emit(event, changes), mode, DONE, context))
+                .subscribe(null, changes::error, onStart));
+    }
+
+    /** A persistent watch misses the changes that are made while its client is disconnected. */
+    private static void emit(WatchedEvent event, FluxSink<Long> changes) {
+        if (event.getType() != EventType.None) {
+            changes.next(event.getZxid());
+        } else if (!changes.isCancelled()) {
+            changes.error(new IOException("a watcher's connection changed its state to " + event.getState()));
+        }
     }
 
     @Override

@@ -26,6 +26,7 @@ class BenchmarkTest {
             --keys 5 | Missing required option: '--workload=NAME'
             --workload get --connections 0 | --connections must be at least 1, not 0
             --workload get --connections 8 --in-flight 7 | --in-flight must be at least --connections (8), not 7
+            --workload watch --in-flight 0 | --in-flight must be at least 1, not 0
             --workload get --value-bytes -1 | --value-bytes must be 0 to 1000000, not -1
             --workload get --keys 0 | --keys must be at least 1, not 0
             --workload get --seconds 0 | --seconds must be at least 1, not 0

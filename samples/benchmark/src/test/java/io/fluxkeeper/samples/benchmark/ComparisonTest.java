@@ -28,7 +28,7 @@ class ComparisonTest {
 
     private static Launch launch(double... rates) {
         List<Double> rounds = java.util.Arrays.stream(rates).boxed().toList();
-        return new Launch(rounds, latencies(2, 1_000), 20, 900 / rates[0], 3, 0.5, 900, List.of(300L, 310L, 320L));
+        return new Launch(rounds, latencies(2, 1_000), 20, 900 / rates[0], 3, 0.5, 900, List.of(300L, 310L, 320L), 1_200, rates[0]);
     }
 
     @Test
@@ -44,10 +44,10 @@ class ComparisonTest {
                 .last()
                 .isEqualTo(
                         "| set, 100, 12 / 240 | Fluxkeeper | 60 | 10 to 110 | 2.00 (1.00 to 3.00) | 2.00 | 2.00 | 20.0 | 45.0"
-                                + " | 3.0 | 0.50 | 900 | 300 / 310 / 320 | 0.50 (0.33 to 1.00) |");
+                                + " | 3.0 | 0.50 | 900 | 300 / 310 / 320 | 0.50 (0.33 to 1.00) | 1,200 | 60 |");
         assertThat(lines)
                 .extracting(line -> line.chars().filter(c -> c == '|').count())
-                .containsOnly(15L);
+                .containsOnly(17L);
     }
 
     @Test
@@ -109,13 +109,13 @@ class ComparisonTest {
                 """);
         GcLog log = new GcLog(file);
 
-        assertThat(log.pausedMillis()).isEqualTo(1.5);
-        assertThat(log.pausedMillis()).as("counted once").isZero();
+        assertThat(log.drain().pauses()).map(GcLog.Pause::millis).containsExactly(1.5);
+        assertThat(log.drain().pauses()).as("counted once").isEmpty();
         Files.writeString(
                 file,
                 "[2.1s][info][gc] GC(2) Pause Full (System.gc()) 9M->4M(20M) 30.250ms\n",
                 StandardOpenOption.APPEND);
-        assertThat(log.pausedMillis()).isEqualTo(30.25);
+        assertThat(log.drain().pauses()).map(GcLog.Pause::millis).containsExactly(30.25);
     }
 
     @Test
