@@ -2,7 +2,8 @@ package io.fluxkeeper.core.undo;
 
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
-import java.util.TreeMap;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import java.util.Arrays;
 
 /**
  * One minute's allowance, shared by many users. None may hold more than is left, so a single heavy user gets half, and a light one still
@@ -16,7 +17,17 @@ final class FairAllowance extends SmallRow {
 
     private static final long FURTHER_USERS = Long.MIN_VALUE;
 
-    private final TreeMap<Long, Integer> used = new TreeMap<>();
+    private static final int SLOT_BITS = 12;
+    private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
+
+    // In the order of their arrival, from index 1 on. Index 0 stands for a user who is not known, and has used nothing.
+    private final long[] users = new long[USERS_MAX + 2];
+    private final int[] used = new int[USERS_MAX + 2];
+    private int count;
+
+    /** A hash table of those indexes. Every write of a busy znode looks up users, so they are not boxed. */
+    private final short[] slots = new short[1 << SLOT_BITS];
+
     private int left = BYTES_PER_MINUTE;
 
     FairAllowance(String key, UndoLog.Hash hashes) {
@@ -24,8 +35,9 @@ final class FairAllowance extends SmallRow {
     }
 
     void startMinute() {
-        if (!used.isEmpty()) {
-            used.clear();
+        if (count > 0) {
+            Arrays.fill(slots, (short) 0);
+            count = 0;
             left = BYTES_PER_MINUTE;
             changed();
         }
@@ -33,9 +45,10 @@ final class FairAllowance extends SmallRow {
 
     /** Returns true once a minute for each user that can be told from the others. */
     boolean register(long user) {
-        if (used.size() >= USERS_MAX || used.putIfAbsent(user, 0) != null) {
+        if (count >= USERS_MAX || indexOf(user) != 0) {
             return false;
         }
+        charge(user, 0);
         changed();
         return true;
     }
@@ -45,28 +58,53 @@ final class FairAllowance extends SmallRow {
         if (2 * weight > left) {
             return false;
         }
-        long key = used.size() < USERS_MAX || used.containsKey(user) ? user : FURTHER_USERS;
-        long after = used.getOrDefault(key, 0) + weight;
-        if (after > left - weight) {
+        long key = count < USERS_MAX || indexOf(user) != 0 ? user : FURTHER_USERS;
+        if (used[indexOf(key)] + weight > left - weight) {
             return false;
         }
-        used.put(key, (int) after);
-        left -= (int) weight;
+        charge(key, (int) weight);
         changed();
         return true;
     }
 
+    private int indexOf(long user) {
+        return slots[slotOf(user)];
+    }
+
+    /** The user's slot, or the empty one that it would get. */
+    private int slotOf(long user) {
+        int slot = (int) (user * GOLDEN_RATIO >>> Long.SIZE - SLOT_BITS);
+        while (slots[slot] != 0 && users[slots[slot]] != user) {
+            slot = (slot + 1) & (slots.length - 1);
+        }
+        return slot;
+    }
+
+    private void charge(long user, int weight) {
+        int slot = slotOf(user);
+        if (slots[slot] == 0) {
+            count++;
+            slots[slot] = (short) count;
+            users[count] = user;
+            used[count] = 0;
+        }
+        used[slots[slot]] += weight;
+        left -= weight;
+    }
+
     @Override
     void writeTo(BinaryWriter out) {
-        used.forEach((user, bytes) -> out.writeLong(user).writeInt(bytes));
+        for (int i = 1; i <= count; i++) {
+            out.writeLong(users[i]).writeInt(used[i]);
+        }
     }
 
     void restore(BinaryReader in) {
         while (in.remaining() > 0) {
-            long user = in.readLong();
-            int bytes = in.readInt();
-            used.put(user, bytes);
-            left -= bytes;
+            if (count > USERS_MAX) {
+                throw new MalformedBytesException("an allowance of the undo log has too many users");
+            }
+            charge(in.readLong(), in.readInt());
         }
     }
 }
