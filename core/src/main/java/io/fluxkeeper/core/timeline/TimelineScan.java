@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +43,6 @@ import org.jspecify.annotations.Nullable;
  * closed to the client does another one follow, which leaves out that directory's descendants.
  */
 public final class TimelineScan implements UndoScan {
-    /** The reply has this many of the latest deletions, as many of the largest, and the same for changes. */
-    private static final int EVENTS_MAX = 25;
-
     /** A longer path is replaced by an ancestor, which bounds the scan's memory and the reply. */
     private static final int PATH_LENGTH_MAX = 200;
 
@@ -101,6 +97,7 @@ public final class TimelineScan implements UndoScan {
     private record Undecided(
             long pathHash,
             long fingerprint,
+            boolean differsNow,
             Span delete,
             @Nullable Span change) {}
 
@@ -246,6 +243,8 @@ public final class TimelineScan implements UndoScan {
                 1,
                 1,
                 now == null ? 1 : 0,
+                0,
+                readable ? znode.czxid().value() : 0,
                 root,
                 readable && znode.creates() != 0 && znode.isContainer() && znode.numChildren() == 0,
                 readable ? znode.dataLength() : 0,
@@ -263,6 +262,8 @@ public final class TimelineScan implements UndoScan {
                         1,
                         1,
                         0,
+                        0,
+                        0,
                         false,
                         false,
                         0,
@@ -274,15 +275,16 @@ public final class TimelineScan implements UndoScan {
                 : null;
         boolean mayBeDelete = record.isDelete() || record.tier() == Tier.UNRANKED;
         long fingerprint = readable && mayBeDelete ? Incarnations.fingerprint(znode) : 0;
+        boolean differsNow = readable && mayBeDelete && now != null && Incarnations.fingerprint(now) != fingerprint;
         if (record.isDelete()) {
-            countDelete(pathHash, fingerprint, delete);
+            countDelete(pathHash, fingerprint, differsNow, delete);
         } else if (record.tier() != Tier.UNRANKED || znode.isSameZnodeAs(now)) {
             countChange(change);
         }
         if (!znode.isSameZnodeAs(now)) {
             decide(
                     new Incarnation(pathHash, znode.czxid().value()),
-                    new Undecided(pathHash, fingerprint, delete, change),
+                    new Undecided(pathHash, fingerprint, differsNow, delete, change),
                     record.tier() == Tier.UNRANKED);
         }
     }
@@ -303,7 +305,7 @@ public final class TimelineScan implements UndoScan {
         if (undecided.size() > UNDECIDED_MAX) {
             Iterator<Undecided> oldest = undecided.values().iterator();
             Undecided decided = oldest.next();
-            countDelete(decided.pathHash, decided.fingerprint, decided.delete);
+            countDelete(decided.pathHash, decided.fingerprint, decided.differsNow, decided.delete);
             oldest.remove();
         }
     }
@@ -325,10 +327,10 @@ public final class TimelineScan implements UndoScan {
         return end <= top.length() ? top : path.substring(0, end);
     }
 
-    private void countDelete(long pathHash, long fingerprint, Span delete) {
+    private void countDelete(long pathHash, long fingerprint, boolean differsNow, Span delete) {
         add(deletes, delete);
         // A delete that cannot be compared supersedes none, so that the earlier one still raises a doubt.
-        if (!incarnations.add(pathHash, delete, fingerprint) || delete.missing() == 0) {
+        if (!incarnations.add(pathHash, delete, fingerprint, differsNow) || delete.missing() == 0) {
             return;
         }
         Span other = missing.get(pathHash);
@@ -365,7 +367,7 @@ public final class TimelineScan implements UndoScan {
         if (!(reply instanceof ServerReply.Past page)) {
             return reply;
         }
-        undecided.values().forEach(last -> countDelete(last.pathHash, last.fingerprint, last.delete));
+        undecided.values().forEach(last -> countDelete(last.pathHash, last.fingerprint, last.differsNow, last.delete));
         List<Event> deletions = deletes.finish();
         if (closedBytes > CLOSED_BYTES_MAX || closed.containsKey(top) && tree.get(top) == null && deletions.isEmpty()) {
             return ServerReply.Refused.at(
@@ -389,7 +391,7 @@ public final class TimelineScan implements UndoScan {
                 summarises ? chart.with(events, omitted) : null);
     }
 
-    /** Adds the latest, the largest and the folded events to the rows, and returns the number of the others. */
+    /** Adds the selected and the folded events to the rows, and returns the number of the others. */
     private int select(Activity activity, List<Event> all, List<PastEvent> rows) {
         Znode root = tree.get(top);
         List<Long> rootCreations =
@@ -397,19 +399,7 @@ public final class TimelineScan implements UndoScan {
         Truncation truncation = new Truncation(log, labels, rootCreations, activity.dropped());
         List<Event> matching =
                 all.stream().filter(event -> event.span().isIn(query)).toList();
-        Stream<Event> largest = matching.stream()
-                .sorted(Comparator.comparing(
-                        Event::span,
-                        Comparator.comparingInt(Span::missing)
-                                .thenComparingInt(Span::count)
-                                .reversed()));
-        List<Event> selected = Stream.of(
-                        matching.stream(),
-                        largest,
-                        matching.stream().filter(event -> event.span().root()))
-                .flatMap(events -> events.limit(EVENTS_MAX))
-                .distinct()
-                .toList();
+        List<Event> selected = Selection.of(matching, query.folded());
         for (Event event : selected) {
             Zxid earliest = activity.deletes ? Beginnings.earliest(event, all, incarnations, query.folded()) : null;
             rows.add(rowOf(activity, event, truncation, earliest));

@@ -268,6 +268,86 @@ class FoldedTimelineTest {
         assertThat(rows()).containsExactly("/app/state steadily changed by 10.0.0.1");
     }
 
+    private List<Client> workers(int count) {
+        return IntStream.range(0, count).mapToObj(i -> new Client("10.0.0.1")).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 5000", "200, 20000"})
+    void heartbeatsInManyDirectoriesFoldAlthoughOnlySecondsOfThemAreKept(int bytes, int millis) {
+        fill("/app/flags/f", 12);
+        new Client("10.0.0.2").inBatches(12, 1, i -> put("/app/flags/f" + i));
+        List<Client> workers = workers(40);
+        for (int i = 0; i < 2 * millis; i++) {
+            ZnodePath heartbeat = ZnodePath.of("/app/workers/w" + i % 40 + "/heartbeat");
+            workers.get(i % 40).write(new RecipeOperation.Put(heartbeat, new byte[bytes]));
+            peer.store.timeMillis += i % 2;
+        }
+
+        assertThat(rows())
+                .containsExactly("/app/flags 12 changed by 10.0.0.2", "/app/workers steadily changed by 10.0.0.1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/app/workers/w", "/app/w"})
+    void laterAndLargerEventsInOtherDirectoriesDoNotPushOutABadPush(String prefix) {
+        fill("/app/flags/f", 1);
+        new Client("10.0.0.2").write(put("/app/flags/f0"));
+        List<Client> workers = workers(40);
+        for (int i = 0; i < 4 * 40; i++) {
+            workers.get(i % 40).write(put(prefix + i % 40 + "/heartbeat"));
+        }
+
+        assertThat(rows()).contains("/app/flags/f0 1 changed by 10.0.0.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "false, 40"})
+    void aSteadyMarkerCastsNoDoubtOnARecursiveDelete(boolean sameSession, int minutes) {
+        fill("/app/config", 3);
+        Client program = new Client("10.0.0.1");
+        run(minutes * MINUTE, 100, step -> {
+            peer.put("/app/marker", "round " + step);
+            peer.store.timeMillis += 20;
+            program.write(delete("/app/marker"));
+        });
+        peer.put("/app/marker", "last");
+        (sameSession ? program : new Client("10.0.0.2")).write(delete("/app"));
+
+        assertThat(peer.timeline("/app", null, Identity.SUPER, true).timeline())
+                .first()
+                .matches(event -> event.root() && event.count() == 5 && event.earliest() == null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionsEarlierDeleteOfAPathCountsOnlyIfOlderZnodesFollow(boolean recursive) {
+        Client client = new Client("10.0.0.1");
+        peer.put("/app/limit", "500");
+        client.write(delete("/app/limit"));
+        Zxid first = peer.store.zxid;
+        peer.store.timeMillis += MINUTE;
+        peer.put("/app/limit", "10");
+        client.write(delete(recursive ? "/app" : "/app/limit"));
+
+        assertThat(timeline("/", TimelineQuery.FOLDED).events().get(0).earliest())
+                .isEqualTo(recursive ? first : null);
+    }
+
+    @Test
+    void aDefaultThatIsCreatedAfterARecursiveDeleteDoesNotHideItsFirstPart() {
+        Client client = new Client("10.0.0.1");
+        peer.put("/app/limit", "500");
+        client.write(delete("/app/limit"));
+        Zxid first = peer.store.zxid;
+        peer.store.timeMillis += MINUTE;
+        client.write(delete("/app"));
+        peer.put("/app/limit", "10");
+
+        assertThat(timeline("/app", TimelineQuery.FOLDED).events().get(0).earliest())
+                .isEqualTo(first);
+    }
+
     @Test
     void anotherSessionThatDeletesOneJobStandsOut() {
         Client consumer = new Client("127.0.0.1");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -218,57 +219,116 @@ class UndeleteTest {
         return run(0, "get --raw " + path).strip();
     }
 
-    /** Expects a list of choices, and applies the range that begins earliest. */
-    private static void undeleteFromEarliestStart(String top) {
-        String choices = run(1, "revert " + top + " --undelete --yes");
-        assertThat(choices).contains("nothing was reverted", "may have begun earlier");
-        String range = choices.substring(choices.lastIndexOf("--deletion")).strip();
-        run(0, "revert " + top + " --undelete --yes --overwrite " + range);
-    }
-
-    @Test
-    void aFirstAttemptIsOfferedAlthoughAllItsZnodesWereDeletedAgain() {
-        List.of("a", "b", "c").forEach(name -> put("/retried/" + name, "500"));
-        client.raw().delete("/retried/a").block(SOON);
-        client.raw().delete("/retried/b").block(SOON);
-        put("/retried/a", "10");
-        put("/retried/b", "10");
-        run(0, "delete -r /retried");
-
-        undeleteFromEarliestStart("/retried");
-
-        assertThat(Stream.of("a", "b", "c").map(name -> get("/retried/" + name)))
-                .containsOnly("500");
+    /** Applies the earlier start that the output offers. */
+    private static void undeleteFromEarlierStart(String top, String output) {
+        String line = output.lines()
+                .filter(each -> each.contains("add --deletion"))
+                .findFirst()
+                .orElseThrow();
+        run(0, "revert " + top + " --undelete --yes --overwrite " + line.substring(line.indexOf("--deletion")));
     }
 
     @ParameterizedTest
-    @CsvSource({"twice, 10, false", "thrice, 10 11, false", "often, 10 10 10 10, false", "back, 10, true"})
-    void aDefaultThatWasDeletedTooIsNotTakenForTheZnode(String name, String defaults, boolean existsAgain) {
-        String path = "/" + name + "/limit";
-        for (String value : ("500 " + defaults).split(" ", -1)) {
+    @CsvSource({"retried, 10, false", "guarded, 500, true"})
+    void aSessionsFirstAttemptIsOfferedAlthoughAllItsZnodesWereDeletedAgain(String name, String again, boolean acl) {
+        String top = "/" + name;
+        List.of("/a", "/b").forEach(child -> put(top + child, "500"));
+        if (acl) {
+            run(0, "setacl " + top + "/a auth::cdrwa");
+        }
+        client.raw().delete(top + "/a").block(SOON);
+        put(top + "/a", again);
+        client.raw().deleteSubtree(top).blockLast(SOON);
+
+        String choices = run(1, "revert " + top + " --undelete --yes");
+        assertThat(choices.lines().filter(line -> line.contains("--deletion")).findFirst())
+                .get()
+                .asString()
+                .contains("the latest", "3 znodes deleted", "revert " + top + " --undelete --deletion");
+        undeleteFromEarlierStart(top, choices);
+
+        assertThat(get(top + "/a")).isEqualTo("500");
+        assertThat(run(0, "getacl " + top + "/a").contains("anyone")).isEqualTo(!acl);
+    }
+
+    /** The earlier znode may be an old deployment, or the setting that a default has replaced. */
+    @ParameterizedTest
+    @CsvSource({
+        "/pid, /pid, /pid, /pid",
+        "/deploy/limit, /deploy, /deploy, /deploy",
+        "/run/pid, /run/pid, /run/pid, /run",
+        "/service/pid, /service/pid, /service, /service",
+        "/site/config/limit, /site/config, /site, /site"
+    })
+    void aPathThatWasDeletedBeforeGetsItsLatestZnodeAndANote(String path, String routine, String accident, String top) {
+        for (String value : List.of("1", "2")) {
             put(path, value);
-            run(0, "delete -r /" + name);
+            run(0, "delete -r " + routine);
         }
-        if (existsAgain) {
-            put(path, "10");
+        put(path, "3");
+        run(0, "delete -r " + accident);
+
+        String output = run(0, "revert " + top + " --undelete --yes");
+        assertThat(get(path)).isEqualTo("3");
+
+        undeleteFromEarlierStart(top, output);
+        assertThat(get(path)).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/marker, /marker", "/markers/busy, /markers"})
+    void aMarkerThatOneSessionKeepsCreatingAndDeletingGetsItsLatestValue(String path, String top) {
+        for (int round = 0; round < 20; round++) {
+            put(path, "round " + round);
+            client.raw().delete(path).block(SOON);
         }
 
-        undeleteFromEarliestStart("/" + name);
+        run(0, "revert " + top + " --undelete --yes");
 
-        assertThat(get(path)).isEqualTo("500");
+        assertThat(get(path)).isEqualTo("round 19");
     }
 
     @Test
-    void aZnodeThatDifferedOnlyInItsAclIsOfferedToo() {
-        put("/guarded", "500");
-        run(0, "setacl /guarded auth::cdrwa");
-        run(0, "delete /guarded");
-        put("/guarded", "500");
-        run(0, "delete /guarded");
+    void aMistypedOnlyIsLeftOut() {
+        put("/typo/same", "good");
+        long good = put("/typo/limit", "good");
+        put("/typo/limit", "bad");
 
-        undeleteFromEarliestStart("/guarded");
+        assertThat(run(1, "revert /typo --yes --only /typo/limt --to " + good)).contains("/typo/limt", "spelling");
+        run(0, "revert /typo --yes --only /typo/same --to " + good);
+        run(1, "revert /typo --yes --only /typo/limit --only /typo/no/such --to " + good);
+        assertThat(get("/typo/limit")).isEqualTo("good");
 
-        assertThat(run(0, "getacl /guarded")).doesNotContain("anyone");
+        run(0, "delete /typo/limit");
+        assertThat(run(1, "revert /typo --undelete --yes --only /typo/limt")).contains("/typo/limt", "spelling");
+        run(0, "revert /typo --undelete --yes --only /typo/limit");
+        run(0, "revert /typo --undelete --yes --only /typo/limit");
+    }
+
+    @Test
+    void aNewDirectoryWhoseChildrenAreNotNamedIsLeftOut() {
+        long good = put("/grown", "");
+        put("/grown/new/child", "");
+
+        assertThat(run(1, "revert /grown --yes --only /grown/new --to " + good)).contains("not selected");
+
+        run(0, "revert /grown --yes --only /grown/new --only /grown/new/child --to " + good);
+        assertThat(peer.children("/grown")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nullAndEmptyDataAreNoConflict(boolean wasNull) {
+        String top = "/blank-" + wasNull;
+        byte[] then = wasNull ? null : new byte[0];
+        client.raw().create(top, then).block(SOON);
+        put(top + "/limit", "500");
+        run(0, "delete -r " + top);
+        client.raw().create(top, wasNull ? new byte[0] : null).block(SOON);
+
+        assertThat(run(0, "revert " + top + " --undelete --yes")).doesNotContain("other data", "WARNING");
+
+        assertThat(client.raw().get(top).block(SOON).data()).isEqualTo(then);
     }
 
     @Test
