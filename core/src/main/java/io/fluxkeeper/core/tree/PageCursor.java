@@ -160,7 +160,8 @@ final class PageCursor {
         return mismatch < 0 ? to - from : mismatch;
     }
 
-    private void skipExhaustedPages() {
+    /** Moves to the first record of a later page, if the cursor is past the end of its page. */
+    void skipExhaustedPages() {
         while (!isOnRecord() && page.next != null) {
             startOf(page.next);
         }

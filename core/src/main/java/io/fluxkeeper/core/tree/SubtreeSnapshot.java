@@ -1,7 +1,6 @@
 package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.znode.Acl;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -21,9 +20,16 @@ import java.util.function.Predicate;
  */
 public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSupplier retainedBytes) {
 
+    /** The results of a snapshot of child names. Its cursors can also read the names without creating strings. */
+    public interface Names extends Iterable<String> {
+        @Override
+        ChildCursor iterator();
+    }
+
     static SubtreeSnapshot<String> childNames(ZnodeMap znodes, String path) {
         Range range = Range.below(znodes.pages(), path, true);
-        return new SubtreeSnapshot<>(() -> new Names(range), range.heapBytes, range::retainedBytes);
+        Names names = () -> new ChildCursor(range.firstDescendant(), null, range.end);
+        return new SubtreeSnapshot<>(names, range.heapBytes, range::retainedBytes);
     }
 
     static SubtreeSnapshot<Integer> descendants(ZnodeMap znodes, String path, Predicate<List<Acl>> readable) {
@@ -83,34 +89,6 @@ public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSuppli
             PageCursor cursor = new PageCursor(first);
             cursor.seek(first, PathKeys.afterName(prefix, ""));
             return cursor;
-        }
-    }
-
-    private static final class Names implements Iterator<String> {
-        private final Range range;
-        private final PageCursor cursor;
-
-        Names(Range range) {
-            this.range = range;
-            this.cursor = range.firstDescendant();
-        }
-
-        @Override
-        public boolean hasNext() {
-            return cursor.isBelow(range.end);
-        }
-
-        @Override
-        public String next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException();
-            }
-            int from = range.prefix.length;
-            String name = new String(cursor.key(), from, cursor.keyLength() - from, StandardCharsets.UTF_8);
-            do {
-                cursor.next();
-            } while (hasNext() && PathKeys.indexOfSlash(cursor.key(), from, cursor.keyLength()) >= 0);
-            return name;
         }
     }
 

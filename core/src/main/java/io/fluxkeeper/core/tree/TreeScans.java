@@ -1,8 +1,5 @@
 package io.fluxkeeper.core.tree;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,34 +29,9 @@ final class TreeScans {
      *
      * @param after the exclusive lower bound; null to start at the first name
      */
-    Iterator<String> childNames(String path, @Nullable String after) {
-        byte[] prefix = PathKeys.prefixBelow(path);
-        byte[] end = PathKeys.endOf(path);
-        PageCursor cursor = pages.seek(PathKeys.afterName(prefix, after == null ? "" : after));
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                while (cursor.isBelow(end)) {
-                    int slash = PathKeys.indexOfSlash(cursor.key(), prefix.length, cursor.keyLength());
-                    if (slash < 0) {
-                        return true;
-                    }
-                    pages.seek(cursor, PathKeys.endOf(cursor.key(), slash)); // skip the grandchildren
-                }
-                return false;
-            }
-
-            @Override
-            public String next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                int length = cursor.keyLength() - prefix.length;
-                String name = new String(cursor.key(), prefix.length, length, StandardCharsets.UTF_8);
-                cursor.next();
-                return name;
-            }
-        };
+    ChildCursor childNames(String path, @Nullable String after) {
+        byte[] from = PathKeys.afterName(PathKeys.prefixBelow(path), after == null ? "" : after);
+        return new ChildCursor(pages.seek(from), pages, PathKeys.endOf(path));
     }
 
     /**

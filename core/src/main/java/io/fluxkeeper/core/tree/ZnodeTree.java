@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.EncodedStrings;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.PackedAcl;
@@ -35,6 +36,12 @@ public final class ZnodeTree {
 
     /** The znodes that always exist, in path order. They have the same names as in ZooKeeper. */
     public static final List<String> BUILT_IN = List.of(ROOT, SYSTEM, SYSTEM + "/config", SYSTEM + "/quota");
+
+    /** What a name adds to a reply besides its UTF-8 bytes: two quotes and a comma. */
+    private static final int NAME_PUNCTUATION_BYTES = 3;
+
+    /** The largest buffer that a listing allocates before it has read the names. */
+    private static final int LISTING_CAPACITY_MAX = 64 << 10;
 
     private final ZnodeMap znodes;
     private final TreeScans scans;
@@ -443,8 +450,23 @@ public final class ZnodeTree {
      *     progresses
      */
     public Listing children(String path, @Nullable String after, int limit, int bytesMax) {
-        Invariant.check(znodes.get(path) != null, "cannot list the children of %s: it does not exist", path);
-        return page(scans.childNames(path, after), limit, bytesMax);
+        ZnodeEntry parent =
+                Invariant.present(znodes.get(path), "cannot list the children of %s: it does not exist", path);
+        ChildCursor names = scans.childNames(path, after);
+        // Siblings often have names of the same length, and then this is the exact size.
+        long expected = names.hasNext()
+                ? (long) Math.min(limit, parent.znode.numChildren()) * (Integer.BYTES + names.nextLength())
+                : 0;
+        BinaryWriter listed = new BinaryWriter((int) Math.min(expected, Math.min(bytesMax, LISTING_CAPACITY_MAX)));
+        int count = 0;
+        for (long bytes = 0; count < limit && names.hasNext(); count++) {
+            bytes += NAME_PUNCTUATION_BYTES + names.nextLength();
+            if (bytes > bytesMax && count > 0) {
+                break;
+            }
+            names.copyNext(listed);
+        }
+        return new Listing(new EncodedStrings(listed, count), names.hasNext());
     }
 
     /**
@@ -458,6 +480,9 @@ public final class ZnodeTree {
             int bytesMax,
             Set<String> created,
             NavigableSet<String> deleted) {
+        if (created.isEmpty() && deleted.isEmpty() && znodes.get(path) != null) {
+            return children(path, after, limit, bytesMax);
+        }
         Iterator<String> gone = (after == null ? deleted : deleted.tailSet(after, false)).iterator();
         return page(new PastChildNames(scans.childNames(path, after), created, gone), limit, bytesMax);
     }
@@ -467,7 +492,7 @@ public final class ZnodeTree {
         long bytes = 0;
         while (names.hasNext()) {
             String name = names.next();
-            bytes += replyBytes(name);
+            bytes += NAME_PUNCTUATION_BYTES + BinaryWriter.utf8Length(name);
             if (listed.size() == limit || bytes > bytesMax && !listed.isEmpty()) {
                 return new Listing(listed, true);
             }
@@ -501,7 +526,7 @@ public final class ZnodeTree {
         return top.equals(ROOT) ? znodes.size() - 1 : scans.descendants(top, max, shown);
     }
 
-    /** Returns a snapshot of the sorted child names. */
+    /** Returns a snapshot of the sorted child names. Its results are {@link SubtreeSnapshot.Names}. */
     public SubtreeSnapshot<String> snapshotChildren(String path) {
         return SubtreeSnapshot.childNames(znodes, path);
     }
@@ -633,15 +658,5 @@ public final class ZnodeTree {
             levels += path.charAt(i) == '/' ? 1 : 0;
         }
         return levels;
-    }
-
-    /** The size of a name in a reply: its UTF-8 bytes (paths have no surrogates), two quotes and a comma. */
-    private static int replyBytes(String name) {
-        int bytes = 3;
-        for (int i = 0; i < name.length(); i++) {
-            char c = name.charAt(i);
-            bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
-        }
-        return bytes;
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The cases that arise because znodes are packed. The tree has no cache here, so every read unpacks a record. */
 class PackedTreeTest {
-    private static final ZnodeTree.Sink NO_STORE = new ZnodeTree.Sink() {
+    static final ZnodeTree.Sink NO_STORE = new ZnodeTree.Sink() {
         @Override
         public long znodePut(String path, long hashBefore, Znode znode) {
             return 0;

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.EncodedStrings;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -177,8 +178,7 @@ final class ReplyEncoder {
         } else if (reply instanceof ServerReply.Existence existence) {
             writeStat(out, Objects.requireNonNull(existence.stat()));
         } else if (reply instanceof ServerReply.ChildNames names) {
-            out.writeInt(names.names().size());
-            names.names().forEach(name -> writeString(out, name));
+            writeStrings(out, names.names());
             if (requested.operation() == OpCode.GET_CHILDREN_2) {
                 writeStat(out, names.stat());
             }
@@ -197,8 +197,7 @@ final class ReplyEncoder {
         if (found instanceof ServerReply.Counted counted) {
             out.writeInt(counted.count());
         } else if (found instanceof ServerReply.Paths paths) {
-            out.writeInt(paths.paths().size());
-            paths.paths().forEach(path -> writeString(out, path));
+            writeStrings(out, paths.paths());
         } else if (found instanceof ServerReply.AllRead all) {
             writeReads(out, requested.operations(), all.replies());
         }
@@ -235,8 +234,7 @@ final class ReplyEncoder {
                 writeBytes(out, data.data());
                 writeStat(out, data.stat());
             } else if (replies.get(i) instanceof ServerReply.ChildNames names) {
-                out.writeInt(names.names().size());
-                names.names().forEach(name -> writeString(out, name));
+                writeStrings(out, names.names());
             }
         }
         writeEndOfMulti(out);
@@ -319,7 +317,16 @@ final class ReplyEncoder {
         out.writeLong(stat.pzxid().value());
     }
 
-    static void writeString(ByteBuf out, String value) {
+    private static void writeStrings(ByteBuf out, List<String> values) {
+        out.writeInt(values.size());
+        if (values instanceof EncodedStrings encoded) {
+            out.writeBytes(encoded.array(), 0, encoded.byteCount());
+        } else {
+            values.forEach(value -> writeString(out, value));
+        }
+    }
+
+    private static void writeString(ByteBuf out, String value) {
         writeBytes(out, value.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -1,11 +1,13 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.tree.ChildCursor;
+import io.fluxkeeper.core.tree.SubtreeSnapshot;
 import io.fluxkeeper.core.znode.Stat;
 import io.netty.buffer.ByteBuf;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class StreamedResponse {
 
-    private static final int STEP_BYTES = 32 << 10;
+    static final int STEP_BYTES = 32 << 10;
 
-    /**
-     * The maximum number of elements that one call of {@link #step} reads from the tree snapshot. An element is a name
-     * or a subtotal of a count, and costs about as much as reading one page of the tree.
-     */
-    private static final int STEP_ELEMENTS = 512;
+    /** The maximum number of pages that one call of {@link #step} reads from the tree snapshot. */
+    private static final int STEP_PAGES = 512;
 
     /** The size of the response header, which holds the xid, the zxid and the error code. */
     private static final int HEADER_BYTES = 16;
@@ -67,7 +66,7 @@ abstract class StreamedResponse {
 
         @Override
         boolean step(ByteBuf out) {
-            for (int i = 0; i < STEP_ELEMENTS && parts.hasNext(); i++) {
+            for (int i = 0; i < STEP_PAGES && parts.hasNext(); i++) {
                 count += parts.next();
             }
             if (parts.hasNext()) {
@@ -83,8 +82,9 @@ abstract class StreamedResponse {
      * the names.
      */
     private static final class Listing extends StreamedResponse {
-        private final Iterator<String> unmeasured;
-        private final Iterator<String> unwritten;
+        private final ChildCursor unmeasured;
+        private final ChildCursor unwritten;
+        private final BinaryWriter chunk = new BinaryWriter(STEP_BYTES);
         private final @Nullable Stat stat;
         private long bodyBytes;
         private int count;
@@ -92,8 +92,9 @@ abstract class StreamedResponse {
 
         Listing(int xid, Zxid applied, ServerReply.StreamedNames reply, boolean withStat) {
             super(xid, applied);
-            this.unmeasured = reply.names().iterator();
-            this.unwritten = reply.names().iterator();
+            SubtreeSnapshot.Names names = (SubtreeSnapshot.Names) reply.names();
+            this.unmeasured = names.iterator();
+            this.unwritten = names.iterator();
             this.stat = withStat ? reply.stat() : null;
             this.bodyBytes = Integer.BYTES + (withStat ? STAT_BYTES : 0L);
         }
@@ -104,8 +105,10 @@ abstract class StreamedResponse {
         }
 
         private boolean measure(ByteBuf out) {
-            for (int i = 0; i < STEP_ELEMENTS && unmeasured.hasNext(); i++) {
-                bodyBytes += Integer.BYTES + unmeasured.next().getBytes(StandardCharsets.UTF_8).length;
+            int pagesMax = unmeasured.pagesRead() + STEP_PAGES;
+            while (unmeasured.hasNext() && unmeasured.pagesRead() < pagesMax) {
+                bodyBytes += Integer.BYTES + unmeasured.nextLength();
+                unmeasured.skip();
                 count++;
             }
             if (bodyBytes > Integer.MAX_VALUE - HEADER_BYTES) {
@@ -120,9 +123,12 @@ abstract class StreamedResponse {
         }
 
         private boolean writeNames(ByteBuf out) {
-            for (int i = 0; i < STEP_ELEMENTS && out.readableBytes() < STEP_BYTES && unwritten.hasNext(); i++) {
-                ReplyEncoder.writeString(out, unwritten.next());
+            int pagesMax = unwritten.pagesRead() + STEP_PAGES;
+            chunk.clear();
+            while (unwritten.hasNext() && unwritten.pagesRead() < pagesMax && chunk.size() < STEP_BYTES) {
+                unwritten.copyNext(chunk);
             }
+            out.writeBytes(chunk.array(), 0, chunk.size());
             boolean complete = !unwritten.hasNext();
             if (complete && stat != null) {
                 ReplyEncoder.writeStat(out, stat);

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.EncodedStrings;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.znode.Acl;
@@ -188,7 +189,7 @@ final class CompactReads {
             writeAccess(bytes, access.acl(), access.stat());
         } else if (reply instanceof ServerReply.ChildNames children) {
             Long pin = children.pin();
-            writeNames(bytes, children.names(), children.stat());
+            writeNames(bytes, children.names(), children.stat(), out);
             bytes.writeBoolean(children.more()).writeBoolean(pin != null);
             if (pin != null) {
                 bytes.writeLong(pin);
@@ -217,7 +218,7 @@ final class CompactReads {
         } else if (result instanceof ReadResult.Existence existence) {
             writeStat(bytes.writeByte(EXISTS), existence.stat());
         } else if (result instanceof ReadResult.ChildNames children) {
-            writeNames(bytes.writeByte(CHILDREN), children.names(), children.stat());
+            writeNames(bytes.writeByte(CHILDREN), children.names(), children.stat(), out);
         } else if (result instanceof ReadResult.Access access) {
             writeAccess(bytes.writeByte(GET_ACL), access.acl(), access.stat());
         } else if (result instanceof ReadResult.Refused refused) {
@@ -230,10 +231,13 @@ final class CompactReads {
             bytes.writeBytes(data);
             return;
         }
-        bytes.writeInt(data.length);
+        writeDirectly(bytes.writeInt(data.length), data, data.length, out);
+    }
+
+    private static void writeDirectly(BinaryWriter bytes, byte[] data, int length, OutputStream out) throws IOException {
         out.write(bytes.array(), 0, bytes.size());
         bytes.clear();
-        out.write(data);
+        out.write(data, 0, length);
     }
 
     private static void writeStat(BinaryWriter bytes, @Nullable Stat stat) {
@@ -248,10 +252,14 @@ final class CompactReads {
         StatCodec.write(bytes, stat);
     }
 
-    private static void writeNames(BinaryWriter bytes, List<String> names, Stat stat) {
+    private static void writeNames(BinaryWriter bytes, List<String> names, Stat stat, OutputStream out) throws IOException {
         StatCodec.write(bytes, stat);
         bytes.writeInt(names.size());
-        names.forEach(bytes::writeString);
+        if (names instanceof EncodedStrings encoded) {
+            writeDirectly(bytes, encoded.array(), encoded.byteCount(), out);
+        } else {
+            names.forEach(bytes::writeString);
+        }
     }
 
     /** @throws IllegalArgumentException if a zxid or session id is invalid */

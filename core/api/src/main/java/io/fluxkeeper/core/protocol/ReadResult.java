@@ -2,6 +2,7 @@ package io.fluxkeeper.core.protocol;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
@@ -47,9 +48,7 @@ public sealed interface ReadResult {
     record ChildNames(List<String> names, Stat stat) implements ReadResult {
         @Override
         public long bytes() {
-            return names.stream()
-                    .mapToLong(name -> ServerReply.NAME_BYTES + name.length())
-                    .sum();
+            return new ServerReply.ChildNames(Zxid.ZERO, names, false, stat).readBytes();
         }
     }
 

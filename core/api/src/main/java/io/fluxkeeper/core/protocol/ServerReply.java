@@ -3,6 +3,7 @@ package io.fluxkeeper.core.protocol;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.EncodedStrings;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
@@ -752,6 +753,9 @@ public sealed interface ServerReply {
     }
 
     private static long bytesOf(List<String> names) {
+        if (names instanceof EncodedStrings encoded) {
+            return (long) NAME_BYTES * encoded.size() + encoded.characters();
+        }
         long bytes = 0;
         for (String name : names) {
             bytes += NAME_BYTES + name.length();
