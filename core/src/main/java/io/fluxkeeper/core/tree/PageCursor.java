@@ -144,6 +144,24 @@ final class PageCursor {
 
     /** Parses the header of the record at {@link #start}. */
     void readHeader() {
+        byte[] bytes = page.bytes;
+        int at = start;
+        // Almost every header has one byte for each length of the key, and one or two for the length of the value.
+        if ((bytes[at] | bytes[at + 1]) < 0 || bytes[at + 2] < 0 && bytes[at + 3] < 0) {
+            readLongHeader();
+            return;
+        }
+        int valueLength = bytes[at + 2];
+        suffixStart = at + 3;
+        if (valueLength < 0) {
+            valueLength = (valueLength & 0x7f) | bytes[suffixStart++] << 7;
+        }
+        shared = bytes[at];
+        valueStart = suffixStart + bytes[at + 1];
+        end = valueStart + valueLength;
+    }
+
+    private void readLongHeader() {
         header.bytes = page.bytes;
         header.position = start;
         shared = (int) header.next();

@@ -17,7 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class StreamedResponse {
 
-    static final int STEP_BYTES = 32 << 10;
+    /**
+     * The size at which a step stops writing names. Each step costs a system call and a turn of the event loop. The
+     * response budget charges a streamed response at least four times this size, which covers its buffers.
+     */
+    static final int STEP_BYTES = 128 << 10;
+
+    /** Room for the name that crosses {@link #STEP_BYTES}. A longer name makes the buffer grow. */
+    private static final int LAST_NAME_BYTES = 1 << 10;
 
     /** The maximum number of pages that one call of {@link #step} reads from the tree snapshot. */
     private static final int STEP_PAGES = 512;
@@ -84,7 +91,7 @@ abstract class StreamedResponse {
     private static final class Listing extends StreamedResponse {
         private final ChildCursor unmeasured;
         private final ChildCursor unwritten;
-        private final BinaryWriter chunk = new BinaryWriter(STEP_BYTES);
+        private final BinaryWriter chunk = new BinaryWriter(STEP_BYTES + LAST_NAME_BYTES);
         private final @Nullable Stat stat;
         private long bodyBytes;
         private int count;
