@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.CompactCodec;
@@ -16,7 +17,6 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.link.DemandLimit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -375,7 +375,10 @@ class PipelineRequesterTest {
         CompactCodec.writeItem(batch, new WatchItem.Exact(Zxid.of(1, 5)));
         onLoop(() -> {
             watch("a");
-            peer.streams.get(0).tryEmitNext(ByteBufPayload.create(batch.toByteArray())).orThrow();
+            peer.streams
+                    .get(0)
+                    .tryEmitNext(ByteBufPayload.create(batch.toByteArray()))
+                    .orThrow();
         });
         assertThat(heard).containsExactly("a: Reset", "a: Exact");
     }

@@ -1,14 +1,14 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.PipelineFormat;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
-import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.protocol.PipelineFormat;
 import io.netty.buffer.ByteBuf;
+import io.rsocket.Payload;
 import io.rsocket.util.ByteBufPayload;
 import java.util.Objects;
-import io.rsocket.Payload;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;

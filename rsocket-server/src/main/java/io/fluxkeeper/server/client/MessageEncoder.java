@@ -1,12 +1,11 @@
 package io.fluxkeeper.server.client;
 
-import io.fluxkeeper.core.protocol.ApiCodec;
-import io.fluxkeeper.core.protocol.MessageCodec;
-import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.CompactCodec;
 import io.fluxkeeper.core.protocol.ItemSize;
-import java.util.List;
+import io.fluxkeeper.core.protocol.MessageCodec;
+import io.fluxkeeper.core.protocol.WatchItem;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
@@ -14,6 +13,7 @@ import io.rsocket.Payload;
 import io.rsocket.util.ByteBufPayload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -92,7 +92,14 @@ final class CompactItems {
 
     private static WatchItem readChange(BinaryReader in, Zxid zxid, EventType type, @Nullable Integer history) {
         return new WatchItem.Changed(
-                zxid, in.readInt(), in.readBoolean(), type, readPath(in), readStat(in), in.readNullableBytes(), history);
+                zxid,
+                in.readInt(),
+                in.readBoolean(),
+                type,
+                readPath(in),
+                readStat(in),
+                in.readNullableBytes(),
+                history);
     }
 
     private static ZnodePath readPath(BinaryReader in) {

@@ -234,7 +234,8 @@ final class CompactReads {
         writeDirectly(bytes.writeInt(data.length), data, data.length, out);
     }
 
-    private static void writeDirectly(BinaryWriter bytes, byte[] data, int length, OutputStream out) throws IOException {
+    private static void writeDirectly(BinaryWriter bytes, byte[] data, int length, OutputStream out)
+            throws IOException {
         out.write(bytes.array(), 0, bytes.size());
         bytes.clear();
         out.write(data, 0, length);
@@ -252,7 +253,8 @@ final class CompactReads {
         StatCodec.write(bytes, stat);
     }
 
-    private static void writeNames(BinaryWriter bytes, List<String> names, Stat stat, OutputStream out) throws IOException {
+    private static void writeNames(BinaryWriter bytes, List<String> names, Stat stat, OutputStream out)
+            throws IOException {
         StatCodec.write(bytes, stat);
         bytes.writeInt(names.size());
         if (names instanceof EncodedStrings encoded) {

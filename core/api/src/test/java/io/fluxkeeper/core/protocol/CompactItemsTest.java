@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class CompactItemsTest {
     private static final Zxid ZXID = Zxid.of(3, 9);
     private static final ZnodePath PATH = ZnodePath.of("/ä");
-    private static final Stat STAT = new Stat(Zxid.of(1, 1), ZXID, 3, 4, 5, 6, 7, new SessionId(8), 2, 10, Zxid.of(2, 2));
+    private static final Stat STAT =
+            new Stat(Zxid.of(1, 1), ZXID, 3, 4, 5, 6, 7, new SessionId(8), 2, 10, Zxid.of(2, 2));
 
     private static final List<WatchItem> ITEMS = List.of(
             new WatchItem.Started(ZXID),
@@ -36,7 +37,10 @@ class CompactItemsTest {
         ITEMS.forEach(item -> CompactCodec.writeItem(out, item));
         BinaryReader batch = new BinaryReader(out.toByteArray());
         for (WatchItem item : ITEMS) {
-            assertThat(CompactCodec.readItem(batch)).hasSameClassAs(item).usingRecursiveComparison().isEqualTo(item);
+            assertThat(CompactCodec.readItem(batch))
+                    .hasSameClassAs(item)
+                    .usingRecursiveComparison()
+                    .isEqualTo(item);
         }
         assertThat(batch.remaining()).isZero();
     }
@@ -44,10 +48,11 @@ class CompactItemsTest {
     /** The expectation follows {@code pipeline.md}, field by field. */
     @Test
     void theLayoutIsTheDocumentedOne() {
-        WatchItem item =
-                new WatchItem.Changed(ZXID, 2, true, EventType.DATA_CHANGED, ZnodePath.of("/a"), null, new byte[] {9}, 5);
+        WatchItem item = new WatchItem.Changed(
+                ZXID, 2, true, EventType.DATA_CHANGED, ZnodePath.of("/a"), null, new byte[] {9}, 5);
         assertThat(HexFormat.of().formatHex(encode(item)))
-                .isEqualTo("07" + "%016x".formatted(ZXID.value()) + "0100000005" + "00000002" + "01" + "000000022f61" + "00" + "0000000109");
+                .isEqualTo("07" + "%016x".formatted(ZXID.value()) + "0100000005" + "00000002" + "01" + "000000022f61"
+                        + "00" + "0000000109");
     }
 
     @Test
@@ -55,7 +60,8 @@ class CompactItemsTest {
         for (WatchItem item : ITEMS) {
             assertThat(CompactCodec.beginsBatch(encode(item)[0])).isTrue();
             for (ApiCodec.Format format : ApiCodec.Format.values()) {
-                assertThat(CompactCodec.beginsBatch(ApiCodec.of(format).write(item)[0])).isFalse();
+                assertThat(CompactCodec.beginsBatch(ApiCodec.of(format).write(item)[0]))
+                        .isFalse();
             }
         }
     }

@@ -101,7 +101,8 @@ class ItemBatchesTest {
     }
 
     private void expect(String... expected) {
-        await().until(() -> payloads.size() >= expected.length || payloads.toString().contains(expected[expected.length - 1]));
+        await().until(() ->
+                payloads.size() >= expected.length || payloads.toString().contains(expected[expected.length - 1]));
         assertThat(payloads).containsExactly(expected);
     }
 
@@ -113,7 +114,8 @@ class ItemBatchesTest {
             CompositeMetadataCodec.encodeAndAddMetadata(
                     metadata, ByteBufAllocator.DEFAULT, PipelineFormat.ITEM_BATCHES, Unpooled.EMPTY_BUFFER);
         }
-        client.requestStream(DefaultPayload.create(Unpooled.copiedBuffer("{\"path\":\"/a\"}", StandardCharsets.UTF_8), metadata))
+        client.requestStream(DefaultPayload.create(
+                        Unpooled.copiedBuffer("{\"path\":\"/a\"}", StandardCharsets.UTF_8), metadata))
                 .subscribe(
                         payload -> payloads.add(name + " " + ordinals(ByteBufUtil.getBytes(payload.sliceData()))),
                         error -> payloads.add(name + " ended"));

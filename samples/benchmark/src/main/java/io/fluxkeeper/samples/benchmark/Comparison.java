@@ -91,7 +91,9 @@ final class Comparison {
                     .toList();
             for (Options stage : stages) {
                 List<Integer> taking = takingPart(stage, competitors);
-                measure(stage, inOrderOf(launch, taking.stream().map(contenders::get).toList()));
+                measure(
+                        stage,
+                        inOrderOf(launch, taking.stream().map(contenders::get).toList()));
                 List<Long> rates = new ArrayList<>();
                 for (int i : taking) {
                     Launch measured = contenders.get(i).measured();
@@ -160,11 +162,13 @@ final class Comparison {
                             byService(
                                     taking.stream(),
                                     launches,
-                                    result -> Objects.requireNonNull(result.stages().get(stage))))
+                                    result -> Objects.requireNonNull(
+                                            result.stages().get(stage))))
                     .forEach(out::println);
         }
         out.println();
-        ComparisonTable.starts(names, byService(IntStream.range(0, names.size()).boxed(), launches, Result::start)).forEach(out::println);
+        ComparisonTable.starts(names, byService(IntStream.range(0, names.size()).boxed(), launches, Result::start))
+                .forEach(out::println);
         out.println();
         out.println(ComparisonTable.floor(floors));
     }
@@ -172,7 +176,8 @@ final class Comparison {
     /**
      * Extracts one value from each result, and groups the values by service. Each inner list has one value per launch.
      */
-    private static <T> List<List<T>> byService(Stream<Integer> services, List<List<Result>> launches, Function<Result, T> part) {
+    private static <T> List<List<T>> byService(
+            Stream<Integer> services, List<List<Result>> launches, Function<Result, T> part) {
         return services.map(service -> launches.stream()
                         .map(launch -> part.apply(launch.get(service)))
                         .toList())

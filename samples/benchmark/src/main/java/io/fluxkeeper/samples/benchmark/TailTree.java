@@ -29,7 +29,9 @@ record TailTree(int keys) {
     }
 
     Flux<List<Op>> leaves() {
-        return Flux.range(0, keys).map(key -> create(LargeTree.path(key), value(key))).buffer(OPERATIONS_PER_MULTI);
+        return Flux.range(0, keys)
+                .map(key -> create(LargeTree.path(key), value(key)))
+                .buffer(OPERATIONS_PER_MULTI);
     }
 
     /** Scattered writes, which are the same for every service. Each multi leaves the tree complete. */

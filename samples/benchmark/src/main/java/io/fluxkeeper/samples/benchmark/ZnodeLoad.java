@@ -41,7 +41,9 @@ final class ZnodeLoad {
                 i -> library.connect(addresses.get(i % addresses.size()), options.ca);
         clients = concurrently(IntStream.range(0, options.connections).boxed(), connect);
         writers = concurrently(
-                IntStream.range(0, options.workload.hasWatchers() ? addresses.size() : 0).boxed(), connect);
+                IntStream.range(0, options.workload.hasWatchers() ? addresses.size() : 0)
+                        .boxed(),
+                connect);
         value = new byte[options.valueBytes];
         keys = new Keys(options);
         tree = new LargeTree(options.keys);

@@ -28,7 +28,17 @@ class ComparisonTest {
 
     private static Launch launch(double... rates) {
         List<Double> rounds = java.util.Arrays.stream(rates).boxed().toList();
-        return new Launch(rounds, latencies(2, 1_000), 20, 900 / rates[0], 3, 0.5, 900, List.of(300L, 310L, 320L), 1_200, rates[0]);
+        return new Launch(
+                rounds,
+                latencies(2, 1_000),
+                20,
+                900 / rates[0],
+                3,
+                0.5,
+                900,
+                List.of(300L, 310L, 320L),
+                1_200,
+                rates[0]);
     }
 
     @Test

@@ -35,7 +35,10 @@ class LargeTreeTest {
         load.start();
 
         assertThat(load.drainInto(new Histogram(3)))
-                .isEqualTo(2L * new LargeTree(1).sets(new SplittableRandom(), new byte[0]).size());
+                .isEqualTo(2L
+                        * new LargeTree(1)
+                                .sets(new SplittableRandom(), new byte[0])
+                                .size());
     }
 
     @Test

@@ -94,7 +94,8 @@ class WatchLoadTest {
 
     @Test
     void etcdResponseYieldsTheRevisionOfEachEvent() {
-        ProtobufMessage response = new ProtobufMessage().add(1, new ProtobufMessage().add(3, 999).toBytes());
+        ProtobufMessage response =
+                new ProtobufMessage().add(1, new ProtobufMessage().add(3, 999).toBytes());
         for (long revision : List.of(5L, 300L)) {
             byte[] keyValue = new ProtobufMessage()
                     .add(1, "key")
