@@ -2,7 +2,6 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.binary.BinaryWriter;
 import java.util.Arrays;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,14 +16,12 @@ final class Pages {
     /** Appends fill a page only this far, so that its records can grow without a split. */
     static final int APPENDED_BYTES_MAX = PAGE_BYTES_MAX - PAGE_BYTES_MAX / Page.GROWTH_DIVISOR;
 
-    /** The fixed heap cost of a page: the page object, its node in the index, and the headers of its two arrays. */
+    /** The fixed heap cost of a page: the page object, its place in the index, and the headers of its two arrays. */
     private static final int PAGE_OVERHEAD_BYTES = 112;
 
     private static final int SCRATCH_BYTES_MAX = 4 * PAGE_BYTES_MAX;
 
-    /** The pages by their lower bound. The first page has the empty key as its bound and is never removed. */
-    private final TreeMap<byte[], Page> index = new TreeMap<>(Arrays::compareUnsigned);
-
+    private final PageIndex index;
     private final BinaryWriter scratch = new BinaryWriter(PAGE_BYTES_MAX);
 
     /**
@@ -47,7 +44,8 @@ final class Pages {
 
     Pages() {
         Page first = new Page(new byte[0]);
-        link(first, null);
+        index = new PageIndex(first);
+        pageOverhead = PAGE_OVERHEAD_BYTES;
         at = new PageCursor(first);
     }
 
@@ -268,21 +266,19 @@ final class Pages {
 
     Page pageOf(byte[] key) {
         if (!at.page.covers(key)) {
-            at.page = index.floorEntry(key).getValue();
+            at.page = index.floor(key);
         }
         return at.page;
     }
 
-    private void link(Page page, @Nullable Page previous) {
-        if (previous != null) {
-            page.previous = previous;
-            page.next = previous.next;
-            previous.next = page;
-        }
+    private void link(Page page, Page previous) {
+        page.previous = previous;
+        page.next = previous.next;
+        previous.next = page;
         if (page.next != null) {
             page.next.previous = page;
         }
-        index.put(page.low, page);
+        index.add(page);
         pageOverhead += PAGE_OVERHEAD_BYTES + page.low.length;
     }
 
@@ -291,7 +287,7 @@ final class Pages {
         if (page.next != null) {
             page.next.previous = previous;
         }
-        index.remove(page.low);
+        index.remove(page);
         pageOverhead -= PAGE_OVERHEAD_BYTES + page.low.length;
     }
 }
