@@ -2,9 +2,13 @@ package io.fluxkeeper.core.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +38,16 @@ class PageIndexTest {
                 }
             }
         }
+    }
+
+    @Test
+    void appendedPagesMayShareLessThanTheirBlockDid() {
+        PageIndex index = new PageIndex(new Page(new byte[0]));
+        List<Page> pages = IntStream.range(0, 3_000)
+                .mapToObj(i -> new Page("/job-%05d".formatted(i).getBytes(StandardCharsets.UTF_8)))
+                .toList();
+        pages.forEach(index::add);
+        assertThat(pages).allSatisfy(page -> assertThat(index.floor(page.low)).isSameAs(page));
     }
 
     /** Long runs of one byte make keys that differ only beyond the eight bytes that a block compares first. */
