@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Groups transactions into events. An event ends with a change of session, with a pause, where bulk transactions begin or end, and with
- * the delete of the root. Its first deletes are split off if their paths were deleted again, unless the rest {@link Span#mayFinish} them.
+ * the delete of the root. It is also split after its last delete whose path was deleted again, unless it ends as a recursive delete does.
  * {@link Beginnings} finds the splits that may be wrong.
  */
 final class Bursts {
@@ -39,9 +39,10 @@ final class Bursts {
         private Span run;
         private int pauses;
 
-        // The parts of the sum before and from its first delete that was not repeated.
+        // The parts of the sum up to and after its last delete that was repeated.
         private @Nullable Span repeated;
         private @Nullable Span rest;
+        private Span latest;
 
         /** Only the first long run can be split off, so that an uneven pace does not make many events. */
         private boolean settled = steady || !deletes;
@@ -49,12 +50,14 @@ final class Bursts {
         Burst(Span first) {
             sum = first;
             run = first;
+            latest = first;
             addToPart(first);
         }
 
         private void addToPart(Span next) {
-            if (rest == null && next.repeated() >= next.count()) {
-                repeated = repeated == null ? next : repeated.plus(next);
+            if (next.repeated()) {
+                repeated = sum;
+                rest = null;
             } else {
                 rest = rest == null ? next : rest.plus(next);
             }
@@ -75,6 +78,7 @@ final class Bursts {
                 run = run.plus(next);
             }
             sum = sum.plus(next);
+            latest = next;
             addToPart(next);
             small = next.isBulk() ? 0 : small + 1;
             if (!settled && run.count() >= Span.BULK) {
@@ -89,7 +93,7 @@ final class Bursts {
         }
 
         void finish() {
-            if (repeated != null && rest != null && !rest.mayFinish(repeated)) {
+            if (repeated != null && rest != null && !(rest.mayFinish(repeated) && latest.deletesOlderThan(repeated))) {
                 end(repeated);
                 end(rest);
             } else {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The sum of some deletes, or of some changes.
  *
  * @param size the most records that one transaction has among them
- * @param repeated how many of the deleted paths are missing because of a later delete
+ * @param repeated whether one of the deleted paths was deleted again later
  * @param oldestCzxid the transaction that created the oldest of the deleted znodes
  * @param reaped whether all are deletes of empty containers, which follow the delete of their children after a while
  * @param dataBytes the most bytes of values that one transaction has deleted
@@ -28,7 +28,7 @@ record Span(
         int count,
         int size,
         int missing,
-        int repeated,
+        boolean repeated,
         long oldestCzxid,
         boolean root,
         boolean reaped,
@@ -51,7 +51,7 @@ record Span(
     /** A recursive delete waits for a new leader, so that pause may be longer. */
     private static final long ELECTION_MILLIS = 60_000;
 
-    /** What to add to this delete once a later one of its path is known, which accounts for the missing znode. */
+    /** What to add to this delete once a later one of its path is known. If the znode is missing, that one accounts for it. */
     Span superseded() {
         return new Span(
                 first,
@@ -59,7 +59,7 @@ record Span(
                 0,
                 0,
                 -missing,
-                missing,
+                true,
                 oldestCzxid,
                 root,
                 reaped,
@@ -83,7 +83,7 @@ record Span(
                 count + other.count,
                 oneTransaction ? size + other.size : Math.max(size, other.size),
                 missing + other.missing,
-                repeated + other.repeated,
+                repeated || other.repeated,
                 Math.min(oldestCzxid, other.oldestCzxid),
                 root || other.root,
                 reaped && other.reaped,
@@ -122,7 +122,12 @@ record Span(
      * directory that has existed all along. A program that replaces its znodes deletes only what it has created since.
      */
     boolean mayFinish(Span earlier) {
-        return oldestCzxid < earlier.first.zxid() && writer.mayBe(earlier.writer);
+        return deletesOlderThan(earlier) && writer.mayBe(earlier.writer);
+    }
+
+    /** Whether one of the deleted znodes existed before the earlier deletes began. */
+    boolean deletesOlderThan(Span earlier) {
+        return oldestCzxid < earlier.first.zxid();
     }
 
     boolean isContinuedBy(Span later) {

@@ -49,7 +49,7 @@ public final class TimelineScan implements UndoScan {
     private static final TimelineQuery UNFOLDED = new TimelineQuery(null, null, false);
 
     private static final int UNDECIDED_MAX = 16_384;
-    private static final int MISSING_MAX = 16_384;
+    private static final int LATEST_MAX = 16_384;
     private static final int CLOSED_BYTES_MAX = 1 << 20;
     private static final int CLOSED_ENTRY_BYTES = 100;
 
@@ -76,6 +76,9 @@ public final class TimelineScan implements UndoScan {
 
     /** The latest delete of each missing path, by its hash. A path that does not fit may count as missing in several events. */
     private final Map<Long, Span> missing = new HashMap<>();
+
+    /** The same for the paths that exist again. */
+    private final Map<Long, Span> recreated = new HashMap<>();
 
     private Incarnations incarnations = new Incarnations();
     private Activity deletes;
@@ -148,6 +151,7 @@ public final class TimelineScan implements UndoScan {
         lastQueued = "";
         undecided.clear();
         missing.clear();
+        recreated.clear();
         incarnations = new Incarnations();
         deletes = new Activity(true, query);
         changes = new Activity(false, query);
@@ -243,7 +247,7 @@ public final class TimelineScan implements UndoScan {
                 1,
                 1,
                 now == null ? 1 : 0,
-                0,
+                false,
                 readable ? znode.czxid().value() : 0,
                 root,
                 readable && znode.creates() != 0 && znode.isContainer() && znode.numChildren() == 0,
@@ -262,7 +266,7 @@ public final class TimelineScan implements UndoScan {
                         1,
                         1,
                         0,
-                        0,
+                        false,
                         0,
                         false,
                         false,
@@ -330,16 +334,17 @@ public final class TimelineScan implements UndoScan {
     private void countDelete(long pathHash, long fingerprint, boolean differsNow, Span delete) {
         add(deletes, delete);
         // A delete that cannot be compared supersedes none, so that the earlier one still raises a doubt.
-        if (!incarnations.add(pathHash, delete, fingerprint, differsNow) || delete.missing() == 0) {
+        if (!incarnations.add(pathHash, delete, fingerprint, differsNow)) {
             return;
         }
-        Span other = missing.get(pathHash);
+        Map<Long, Span> latestOf = delete.missing() > 0 ? missing : recreated;
+        Span other = latestOf.get(pathHash);
         if (other != null) {
             boolean latest = delete.first().zxid() > other.first().zxid();
             deletes.add((latest ? other : delete).superseded());
-            missing.put(pathHash, latest ? delete : other);
-        } else if (missing.size() < MISSING_MAX) {
-            missing.put(pathHash, delete);
+            latestOf.put(pathHash, latest ? delete : other);
+        } else if (latestOf.size() < LATEST_MAX) {
+            latestOf.put(pathHash, delete);
         }
     }
 

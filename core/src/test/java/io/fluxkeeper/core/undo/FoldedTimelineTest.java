@@ -26,6 +26,8 @@ import java.util.Random;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -299,6 +301,40 @@ class FoldedTimelineTest {
         }
 
         assertThat(rows()).contains("/app/flags/f0 1 changed by 10.0.0.2");
+    }
+
+    /** The second deployment has no "old", and a program may create one of its znodes again afterwards. */
+    @ParameterizedTest
+    @CsvSource({
+        "a b, 1, /app/config/a",
+        "a b, 9, /app/config/a",
+        "a b, 1, /app/config/b",
+        "old a b, 1, ",
+        "a old b, 1, ",
+        "a b old, 1, ",
+        "a b old, 9, "
+    })
+    void aDeploymentIsDeletedApartFromTheOneBefore(String first, int batch, @Nullable String recreated) {
+        Client client = new Client("10.0.0.1");
+        Zxid deployed = Zxid.ZERO;
+        for (String names : List.of(first, "a b")) {
+            List<String> paths = Stream.of(names.split(" "))
+                    .map(name -> "/app/config/" + name)
+                    .toList();
+            paths.forEach(path -> peer.put(path, "after " + peer.store.zxid));
+            deployed = peer.store.zxid;
+            client.inBatches(paths.size(), batch, i -> delete(paths.get(i)));
+        }
+        if (recreated != null) {
+            peer.put(recreated, "default");
+        }
+
+        PastEvent latest = timeline("/", TimelineQuery.FOLDED).events().get(0);
+        if (first.endsWith("old") && batch == 1) {
+            assertThat(latest.earliest()).as("it may be a recursive delete").isNotNull();
+        } else {
+            assertThat(latest.before().zxid()).isEqualTo(deployed);
+        }
     }
 
     @ParameterizedTest

@@ -289,6 +289,19 @@ class UndeleteTest {
     }
 
     @Test
+    void aRedeployedDirectoryGetsItsLatestZnodesAlthoughItExistsAgain() {
+        for (String value : List.of("1", "2")) {
+            put("/redeployed/config/limit", value);
+            client.raw().deleteSubtree("/redeployed/config").blockLast(SOON);
+        }
+        client.raw().create("/redeployed/config", null).block(SOON);
+
+        run(0, "revert /redeployed --undelete --yes");
+
+        assertThat(get("/redeployed/config/limit")).isEqualTo("2");
+    }
+
+    @Test
     void aMistypedOnlyIsLeftOut() {
         put("/typo/same", "good");
         long good = put("/typo/limit", "good");
