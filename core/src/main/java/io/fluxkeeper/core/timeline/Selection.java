@@ -34,21 +34,28 @@ final class Selection {
                 : selected;
     }
 
-    /** Higher subtrees come first, so that many directories below one parent cannot push out that parent's siblings. */
+    /**
+     * Higher subtrees come first, so that many directories below one parent cannot push out that parent's siblings. Nor do their rows stand
+     * for an event at the parent itself.
+     */
     private static List<Event> ofOtherSubtrees(List<Event> newestFirst, List<Event> selected) {
         Set<String> listed = new HashSet<>();
-        selected.forEach(event -> addWithAncestors(event.span().path(), listed));
+        Set<String> withOwnRow = new HashSet<>();
+        selected.forEach(event -> withOwnRow.add(event.span().path()));
+        withOwnRow.forEach(path -> addWithAncestors(path, listed));
         List<Event> rest = new ArrayList<>(newestFirst);
         List<Event> added = new ArrayList<>();
         for (int depth = 1; !rest.isEmpty() && added.size() < EVENTS_MAX; depth++) {
             for (Event event : rest) {
                 String path = event.span().path();
-                if (added.size() < EVENTS_MAX && !listed.contains(Folds.cut(path, depth))) {
+                String subtree = Folds.cut(path, depth);
+                if (added.size() < EVENTS_MAX && !(subtree.equals(path) ? withOwnRow : listed).contains(subtree)) {
                     added.add(event);
+                    withOwnRow.add(path);
                     addWithAncestors(path, listed);
                 }
             }
-            rest.removeIf(event -> listed.contains(event.span().path()));
+            rest.removeIf(event -> withOwnRow.contains(event.span().path()));
         }
         return added;
     }

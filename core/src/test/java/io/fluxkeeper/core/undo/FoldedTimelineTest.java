@@ -303,6 +303,18 @@ class FoldedTimelineTest {
         assertThat(rows()).contains("/app/flags/f0 1 changed by 10.0.0.2");
     }
 
+    @Test
+    void eventsInSubdirectoriesDoNotStandForABadPushToTheirParent() {
+        fill("/app/f", 2);
+        new Client("10.0.0.2").inBatches(2, 1, i -> put("/app/f" + i));
+        List<Client> workers = workers(40);
+        for (int i = 0; i < 4 * 40; i++) {
+            workers.get(i % 40).write(put("/app/jobs/j" + i % 40 + "/status"));
+        }
+
+        assertThat(rows()).contains("/app 2 changed by 10.0.0.2");
+    }
+
     /** The second deployment has no "old", and a program may create one of its znodes again afterwards. */
     @ParameterizedTest
     @CsvSource({
