@@ -47,16 +47,25 @@ final class Capacity {
                 servers.stream().mapToLong(ServerState::connections).summaryStatistics();
         LongSummaryStatistics watches =
                 servers.stream().mapToLong(ServerState::watches).summaryStatistics();
-        ToLongFunction<MemoryBudgets> connectionsIn = heap -> connectionsIn(heap, tree, watches.getMax());
+        TlsSettings tls = config.tls();
+        boolean mayUseTls = tls != null && tls.clients() != TlsUse.OFF;
+        ToLongFunction<MemoryBudgets> connectionsIn = heap -> connectionsIn(heap, tree, watches.getMax(), mayUseTls);
         // One heap for everything, so that the operator needs only one restart.
         Predicate<MemoryBudgets> holdsAll = heap -> heap.tree() > tree.heapBytes()
                 && sessionsIn(heap, tree) > tree.sessions()
                 && connectionsIn.applyAsLong(heap) >= connections.getMax()
                 && (config.watchBytesMax() != 0 || watchesIn(heap, tree) >= watches.getMax());
-        return List.of(
-                sessions(tree, holdsAll),
-                connections(connections, connectionsIn, holdsAll),
-                watches(tree, watches, holdsAll));
+        Check held = connections(connections, connectionsIn, holdsAll);
+        ToLongFunction<MemoryBudgets> plainIn = heap -> connectionsIn(heap, tree, watches.getMax(), false);
+        if (held.failed()
+                && config.zooKeeper() != null
+                && !connections(connections, plainIn, holdsAll).failed()) {
+            held = new Check(
+                    Topic.CONNECTIONS,
+                    Result.UNKNOWN,
+                    "ZooKeeper does not say how many clients use TLS. If all do, " + held.detail());
+        }
+        return List.of(sessions(tree, holdsAll), held, watches(tree, watches, holdsAll));
     }
 
     private Check sessions(Tree tree, Predicate<MemoryBudgets> holdsAll) {
@@ -128,13 +137,11 @@ final class Capacity {
     }
 
     /** Connections borrow only what the watches leave, and nothing is relied on if the watches cannot be counted. */
-    private long connectionsIn(MemoryBudgets heap, Tree tree, long watches) {
+    private long connectionsIn(MemoryBudgets heap, Tree tree, long watches, boolean tls) {
         long unused =
                 FairShare.unreserved(watchBytesIn(heap)) - watches * ZooKeeperWatches.bytesOfWatch(tree.pathLength());
         long loan = watches < 0 ? 0 : Math.max(0, Math.min(unused, WatchBudget.loanMax(watchBytesIn(heap))));
-        TlsSettings tls = config.tls();
-        return Admission.zooKeeperConnectionsIn(
-                limits.connectionBytesMax(heap), loan, tls != null && tls.clients() != TlsUse.OFF);
+        return Admission.zooKeeperConnectionsIn(limits.connectionBytesMax(heap), loan, tls);
     }
 
     private long watchesIn(MemoryBudgets heap, Tree tree) {

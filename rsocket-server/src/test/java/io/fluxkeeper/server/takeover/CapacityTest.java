@@ -3,6 +3,7 @@ package io.fluxkeeper.server.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.front.FileLimit;
@@ -43,6 +44,21 @@ class CapacityTest {
                 .filteredOn(Check::failed)
                 .extracting(Check::topic)
                 .containsExactly(Topic.CONNECTIONS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2181, 100, PASS", "2181, 5000, UNKNOWN", "2181, 9000, FAIL", "off, 5000, FAIL"})
+    void connectionsFailOnlyIfTheyCannotFitAtAnyPort(String plainPort, int connections, Result expected) {
+        ConfigText text = new ConfigText()
+                .set(ConfigKey.ZOOKEEPER_PORT, plainPort)
+                .set(ConfigKey.ZOOKEEPER_SECURE_PORT, "2281")
+                .set(ConfigKey.TLS_CLIENTS, "both")
+                .set(ConfigKey.TLS_CERTIFICATE, "peer.pem");
+        ServerState server = new ServerState(ServerState.Mode.LEADER, true, "3.9.7", connections, 0);
+        assertThat(new Capacity(ServerConfig.of(text), new MemoryBudgets(MemoryBudgets.HEAP_MIN), FileLimit.NONE)
+                        .check(new Capacity.Tree(1, 30, 1 << 20), List.of(server)))
+                .extracting(Check::result)
+                .containsExactly(Result.PASS, expected, Result.PASS);
     }
 
     @Test
