@@ -41,6 +41,11 @@ public final class ZooKeeperMirror {
         this.logDir = logDir.resolve(ZooKeeperData.INNER);
     }
 
+    /** The directories of the snapshots and of the logs. */
+    public List<Path> directories() {
+        return List.of(dataDir, logDir);
+    }
+
     /** The last zxid in the files. Its transaction may be uncommitted. */
     public long zxid() {
         return tree.last;

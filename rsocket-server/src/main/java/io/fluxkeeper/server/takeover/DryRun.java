@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -53,6 +54,15 @@ final class DryRun {
             follow(readSetup());
         } catch (IOException | StartException | ConfigException failure) {
             checklist.put(new Check(Topic.CONFIGURATION, Result.FAIL, Tools.describe(failure)));
+            checks = checklist.all();
+        } catch (OutOfMemoryError exhausted) {
+            // The copy of the tree is garbage by now, so there is room for the report.
+            checklist.put(
+                    new Check(
+                            Topic.HEAP,
+                            Result.FAIL,
+                            "the heap of " + (MemoryBudgets.ofThisJvm().heap() >> 20)
+                                    + " MiB cannot hold ZooKeeper's tree with its values; raise -Xmx to at least ZooKeeper's heap"));
             checks = checklist.all();
         }
         boolean ready =

@@ -163,9 +163,10 @@ final class SourceMonitor implements AutoCloseable {
 
     /** A reconfiguration may have added a server that no peer would fence. */
     void requireUnchangedSetup() throws IOException {
-        for (Path directory : List.of(setup.dataDir(), setup.logDir())) {
+        for (Path directory : mirror.directories()) {
             if (Files.notExists(directory)) {
-                throw new IOException(directory + " does not exist; if the take-over is over, remove --take-over");
+                throw new IOException(directory
+                        + " does not exist; start ZooKeeper, or if the take-over is over, remove --take-over");
             }
         }
         ZooKeeperSetup now = ZooKeeperSetup.read(zooCfg, config.id());

@@ -6,19 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
+import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ServerConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.server.DataTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DryRunTest {
@@ -92,6 +100,54 @@ class DryRunTest {
             List<Future<JsonNode>> peers = dryRun(site);
             assertThat(problems(peers.get(0).get())).containsOnlyKeys("peers");
             assertThat(problems(peers.get(1).get()).get("connections")).contains("fail: ", "limits.connectionsMax");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void problemsOfThePeersAreNotBlamedOnZooKeeper(int goodPeers) throws Exception {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            for (int id = goodPeers + 1; id <= 3; id++) {
+                site.text(id).set(ConfigKey.ADMIN, "127.0.0.1:" + site.clientPort(1));
+            }
+            JsonNode json = dryRun(site).get(0).get();
+            assertThat(problems(json).get("peers")).startsWith("fail: ");
+            assertThat(problems(json).get("quorum")).startsWith("unknown: ");
+            assertThat(problems(json).get("epochs")).startsWith("unknown: ");
+            assertThat(json.at("/servers/2/epoch").isNull()).isTrue();
+        }
+    }
+
+    @Test
+    void aMissingDirectoryIsNotBlamedOnPermissions() throws Exception {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            Files.move(site.files(1), directory.resolve("moved"));
+            assertThat(problems(dryRun(site).get(0).get()).get("configuration"))
+                    .contains(site.files(1) + " does not exist", "remove --take-over");
+        }
+    }
+
+    @Test
+    void aTreeThatExceedsTheHeapFailsTheHeapCheck() throws Exception {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            DataTree tree = new DataTree();
+            byte[] value = new byte[1_000_000];
+            for (int i = 0; i < 64; i++) {
+                tree.createNode("/" + i, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, 0, -1, 0, 0);
+            }
+            site.write(1, FakeSite.ZXID + 1, tree, Map.of());
+            Path yaml = Files.writeString(
+                    directory.resolve("peer.yaml"), "zookeeper:\n  clientPort: " + site.clientPort(1) + "\n");
+            ChildProcess.Result result = Launcher.java("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+                    .main(
+                            Main.class,
+                            List.of("--config", yaml, "--data", directory.resolve("peer"), "--client=127.0.0.1:0"),
+                            List.of("--take-over", site.zooCfg(1), "--dry-run", "--json"))
+                    .separateErrors()
+                    .run();
+            assertThat(result.code()).as(result.errors()).isEqualTo(1);
+            assertThat(problems(new ObjectMapper().readTree(result.output())).get("heap"))
+                    .contains("fail: ", "-Xmx");
         }
     }
 
