@@ -145,10 +145,11 @@ final class DryRun {
         for (Report report : reports) {
             if (report.phase() != Phase.UNREACHABLE) {
                 ServerState server = report.server();
+                boolean hasEpoch = report.knowsFiles() && report.epoch() != Report.NO_VOTE;
                 servers.addObject()
                         .put("id", report.peer().value())
                         .put("mode", Check.label(server.mode()))
-                        .put("epoch", report.epoch() == Report.NO_VOTE ? null : Long.valueOf(report.epoch()))
+                        .put("epoch", hasEpoch ? Long.valueOf(report.epoch()) : null)
                         .put("version", server.version().equals(ServerState.NO_VERSION) ? null : server.version())
                         .put("connections", server.connections() < 0 ? null : Long.valueOf(server.connections()))
                         .put("watches", server.watches() < 0 ? null : Long.valueOf(server.watches()));

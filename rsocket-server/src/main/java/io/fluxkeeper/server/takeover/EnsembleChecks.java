@@ -26,7 +26,7 @@ final class EnsembleChecks {
         this.all = all;
         List<Report> voters = where(report -> report.epoch() != Report.NO_VOTE);
         this.quorum = voters.stream()
-                .filter(report -> report.server().mode().mayServe())
+                .filter(report -> report.knowsFiles() && report.server().mode().mayServe())
                 .collect(Collectors.groupingBy(Report::epoch))
                 .values()
                 .stream()
@@ -95,8 +95,11 @@ final class EnsembleChecks {
     }
 
     private Check quorum() {
+        if (quorum.isEmpty() && !unchecked().isEmpty()) {
+            return new Check(Topic.QUORUM, Result.UNKNOWN, describeUnchecked());
+        }
         if (quorum.isEmpty()) {
-            String modes = where(report -> report.phase() != Phase.UNREACHABLE).stream()
+            String modes = all.stream()
                     .map(report -> report.peer() + " "
                             + Check.label(report.server().mode()).replace('_', ' '))
                     .collect(Collectors.joining(", "));
@@ -121,6 +124,9 @@ final class EnsembleChecks {
 
     /** ZooKeeper itself would elect such a server, and so lose writes, if it restarted during the move. */
     private Check epochs() {
+        if (!unchecked().isEmpty()) {
+            return new Check(Topic.EPOCHS, Result.UNKNOWN, describeUnchecked());
+        }
         if (quorum.isEmpty()) {
             return new Check(Topic.EPOCHS, Result.UNKNOWN, "not checked, because ZooKeeper has no quorum");
         }
@@ -140,6 +146,14 @@ final class EnsembleChecks {
                                 + " (epoch " + newest.epoch()
                                 + "), so their data is from another ensemble; stop them, move their version-2"
                                 + " directories away, and start them again");
+    }
+
+    private List<PeerId> unchecked() {
+        return ids(where(report -> !report.knowsFiles()));
+    }
+
+    private String describeUnchecked() {
+        return "not checked, because peers " + unchecked() + " have not checked their servers";
     }
 
     Check version() {

@@ -70,6 +70,11 @@ record Report(PeerId peer, Phase phase, long epoch, long zxid, long digest, Serv
         return new Report(peer, Phase.FENCED, epoch, zxid, 0, ServerState.STOPPED, fixed);
     }
 
+    /** Whether the epoch and the zxid are those of the server's files. */
+    boolean knowsFiles() {
+        return phase != Phase.UNREACHABLE && phase != Phase.BUSY && phase != Phase.NOT_READY;
+    }
+
     Report in(Phase other) {
         return new Report(peer, other, epoch, zxid, digest, server, findings);
     }
