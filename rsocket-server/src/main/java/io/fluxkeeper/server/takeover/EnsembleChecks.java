@@ -118,8 +118,9 @@ final class EnsembleChecks {
                 : new Check(
                         Topic.QUORUM,
                         Result.UNKNOWN,
-                        "servers " + unknown + " run, but do not answer srvr over TLS;"
-                                + " ZooKeeper must accept the peer's tls.certificate as a client certificate");
+                        "servers " + unknown + " run, but close the connection instead of answering srvr;"
+                                + " maxClientCnxns and maxCnxns must leave the peer two connections, and a secure port"
+                                + " must accept its tls.certificate as a client certificate");
     }
 
     /** ZooKeeper itself would elect such a server, and so lose writes, if it restarted during the move. */

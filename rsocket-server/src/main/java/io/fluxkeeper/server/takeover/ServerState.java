@@ -26,7 +26,7 @@ record ServerState(Mode mode, boolean served, String version, long connections, 
         NOT_SERVING,
         /** The server accepts connections, but does not answer. */
         SILENT,
-        /** The server runs, but its only client port does not admit this peer's certificate. */
+        /** The server runs, but has never admitted this peer: it has too many connections, or refuses the certificate. */
         UNKNOWN,
         STOPPED;
 

@@ -37,6 +37,7 @@ final class ZooKeeperProbe implements AutoCloseable {
     private final @Nullable TlsSettings tls;
     private @Nullable Socket idle;
     private ServerState state = ServerState.STOPPED;
+    private boolean answered;
     private long committed;
     private long nextModeNanos = System.nanoTime();
     private long nextWatchesNanos = System.nanoTime();
@@ -79,9 +80,10 @@ final class ZooKeeperProbe implements AutoCloseable {
             answer = "";
         }
         if (answer.isEmpty()) {
-            // A server that has answered before does accept the certificate.
-            return state.withoutFigures(setup.plainAddress() == null && !state.served() ? Mode.UNKNOWN : Mode.SILENT);
+            // A server that has answered before does admit this peer, and closes connections when it loses its quorum.
+            return state.withoutFigures(answered ? Mode.SILENT : Mode.UNKNOWN);
         }
+        answered = true;
         Optional<String> mode = find(MODE, answer);
         if (mode.isEmpty()) {
             return state.withoutFigures(Mode.NOT_SERVING);

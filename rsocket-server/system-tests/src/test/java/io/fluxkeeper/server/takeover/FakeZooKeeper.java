@@ -18,6 +18,9 @@ final class FakeZooKeeper implements AutoCloseable {
     static final String NOT_SERVING = "";
     static final String FROZEN = "frozen";
 
+    /** Closes connections without an answer, as ZooKeeper does beyond {@code maxClientCnxns}. */
+    static final String FULL = "full";
+
     final AtomicInteger asked = new AtomicInteger();
     volatile String mode;
     volatile String version = "3.9.7";
@@ -64,6 +67,9 @@ final class FakeZooKeeper implements AutoCloseable {
     }
 
     private String answerTo(String word) {
+        if (mode.equals(FULL)) {
+            return "";
+        }
         if (mode.equals(NOT_SERVING)) {
             return "This ZooKeeper instance is not currently serving requests\n";
         }

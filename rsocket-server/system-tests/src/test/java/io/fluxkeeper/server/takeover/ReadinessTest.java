@@ -83,6 +83,17 @@ class ReadinessTest {
         }
     }
 
+    @Test
+    void aServerAtItsLimitOnConnectionsCanBeTakenOver() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            site.server(1).mode = FakeZooKeeper.FULL;
+            List<Future<ServerConfig>> peers = site.standBy();
+            site.awaitStatus(READY, "not checked: [quorum");
+            site.stopServers();
+            assertThat(peers.get(0)).succeedsWithin(PATIENCE);
+        }
+    }
+
     private static void logCreates(Path files, String... paths) throws IOException {
         try (FileTxnLog log = new FileTxnLog(files.toFile())) {
             for (int i = 1; i <= paths.length; i++) {
