@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.takeover.Report.Phase;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The rules by which the peers move from ZooKeeper to one new ensemble.
@@ -46,7 +47,12 @@ record Agreement(Report own, List<Report> all) {
 
     /** Peers that start before ZooKeeper, as after a power cut, must not mistake that for the operator's signal. */
     private boolean isArmed() {
-        return all.stream().anyMatch(report -> report.findings().armed() || report.phase() == Phase.FENCED);
+        return !in(Phase.FENCED).isEmpty() || validFindings().anyMatch(Report.Findings::armed);
+    }
+
+    /** A peer that saw no quorum while the ensemble was rebuilt still has its findings about the old ensemble. */
+    private Stream<Report.Findings> validFindings() {
+        return all.stream().map(Report::findings).filter(found -> all.stream().noneMatch(found.quorum()::isRefutedBy));
     }
 
     private boolean hasDryRun() {
@@ -59,7 +65,7 @@ record Agreement(Report own, List<Report> all) {
 
     /** All servers that some peer counts in the last serving quorum. Once every peer has voted, all get the same result. */
     ServingQuorum lastQuorum() {
-        return all.stream().map(report -> report.findings().quorum()).reduce(ServingQuorum.NONE, ServingQuorum::union);
+        return validFindings().map(Report.Findings::quorum).reduce(ServingQuorum.NONE, ServingQuorum::union);
     }
 
     /** The winner of ZooKeeper's election among the last serving quorum. The fences of earlier releases name none. */

@@ -39,9 +39,15 @@ final class EnsembleChecks {
 
     /** Returns {@link ServingQuorum#NONE} if there is none now. */
     ServingQuorum servingQuorum() {
-        return quorum.isEmpty()
-                ? ServingQuorum.NONE
-                : new ServingQuorum(Set.copyOf(ids(quorum)), serving().stream().anyMatch(ServerState::hasOpenExists));
+        if (quorum.isEmpty()) {
+            return ServingQuorum.NONE;
+        }
+        Report slowest = Collections.min(quorum, Report.ELECTION);
+        return new ServingQuorum(
+                Set.copyOf(ids(quorum)),
+                serving().stream().anyMatch(ServerState::hasOpenExists),
+                slowest.epoch(),
+                slowest.zxid());
     }
 
     /** The servers that may have clients, observers included. */

@@ -1,9 +1,10 @@
 package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.core.PeerId;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,32 +13,54 @@ import java.util.stream.Stream;
  * has every acknowledged write. A server outside it may have the data of another ensemble.
  *
  * @param openExists whether one of the servers needs no permission for {@code exists}
+ * @param epoch the epoch in which they served
+ * @param zxid the last zxid that all of them had logged. It is committed, so ZooKeeper never truncates it.
  */
-record ServingQuorum(Set<PeerId> voters, boolean openExists) {
-    static final ServingQuorum NONE = new ServingQuorum(Set.of(), false);
+record ServingQuorum(Set<PeerId> voters, boolean openExists, long epoch, long zxid) {
+    static final ServingQuorum NONE = new ServingQuorum(Set.of(), false, 0, 0);
 
+    private static final Pattern WORD = Pattern.compile("(open|checked)-exists,(\\d+):(\\d+)(,[\\d,]+|)");
+
+    /** The result names no epoch or zxid, because it goes into the fence, where it is final. */
     ServingQuorum union(ServingQuorum other) {
         return new ServingQuorum(
                 Stream.concat(voters.stream(), other.voters.stream()).collect(Collectors.toSet()),
-                openExists || other.openExists);
+                openExists || other.openExists,
+                0,
+                0);
+    }
+
+    /** Whether this report is of a member whose files have been replaced by older ones, or by those of a new ensemble. */
+    boolean isRefutedBy(Report report) {
+        return voters.contains(report.peer())
+                && report.knowsFiles()
+                && (report.epoch() < epoch || (report.epoch() == epoch && report.zxid() < zxid));
     }
 
     /** One word, which the fence stores too. */
     String encode() {
         return Stream.concat(
-                        Stream.of(openExists ? "open-exists" : "checked-exists"),
+                        Stream.of(openExists ? "open-exists" : "checked-exists", epoch + ":" + zxid),
                         new TreeSet<>(voters).stream().map(PeerId::toString))
                 .collect(Collectors.joining(","));
     }
 
     /** An empty word, as from the fence of an earlier release, gives {@link #NONE}. */
     static ServingQuorum decode(String word) {
-        List<String> parts = List.of(word.split(",", -1));
+        if (word.isEmpty()) {
+            return NONE;
+        }
+        Matcher parts = WORD.matcher(word);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("the quorum is malformed");
+        }
         return new ServingQuorum(
-                parts.stream()
+                Stream.of(parts.group(4).split(",", -1))
                         .skip(1)
                         .map(id -> new PeerId(Integer.parseInt(id)))
                         .collect(Collectors.toSet()),
-                parts.get(0).equals("open-exists"));
+                parts.group(1).equals("open"),
+                Long.parseLong(parts.group(2)),
+                Long.parseLong(parts.group(3)));
     }
 }

@@ -103,14 +103,17 @@ public final class TakeOver {
         }
         try (StatusPort status = new StatusPort(config)) {
             ReportExchange reports = new ReportExchange(config, ports);
-
-            if (fence.stage() == null) {
-                warmUp.run();
-            }
-            if (new Standby(config, file, setup, reports, status, reservation).run()) {
-                exchange = reports;
-            } else {
-                reports.close();
+            try {
+                if (fence.stage() == null) {
+                    warmUp.run();
+                }
+                if (new Standby(config, file, setup, reports, status, reservation).run()) {
+                    exchange = reports;
+                }
+            } finally {
+                if (exchange == null) {
+                    reports.close();
+                }
             }
         }
         pending = fence;

@@ -72,11 +72,21 @@ class AgreementTest {
     @Test
     void onlyServersOfTheLastQuorumCanWinWhicheverPeerHasSeenThem() {
         assertThat(steps(
-                        Report.vote(new PeerId(1), 1, 5, ServingQuorum.decode("checked-exists,1,3")),
+                        Report.vote(new PeerId(1), 1, 5, ServingQuorum.decode("checked-exists,0:0,1,3")),
                         Report.vote(new PeerId(2), 1, 6, ServingQuorum.NONE),
-                        Report.vote(new PeerId(3), 1, 4, ServingQuorum.decode("checked-exists,2,3")),
+                        Report.vote(new PeerId(3), 1, 4, ServingQuorum.decode("checked-exists,0:0,2,3")),
                         Report.vote(new PeerId(4), 9, 9, ServingQuorum.NONE)))
                 .containsExactly(Step.WAIT, Step.INSTALL, Step.WAIT, Step.WAIT);
+    }
+
+    @Test
+    void aQuorumDoesNotCountOnceAMemberHasLostWhatItHadLogged() {
+        Report old = Report.vote(new PeerId(3), 2, 9, ServingQuorum.decode("checked-exists,2:7,1,2,3"));
+        Report one = Report.vote(new PeerId(1), 2, 7, ServingQuorum.decode("checked-exists,1:1,1,2"));
+        for (Report two : List.of(report(2, Phase.FENCED, 1, 8), report(2, Phase.FENCED, 2, 6))) {
+            assertThat(steps(one, two, old)).containsExactly(Step.INSTALL, Step.WAIT, Step.WAIT);
+        }
+        assertThat(steps(one, report(2, Phase.FENCED, 2, 7), old)).containsExactly(Step.WAIT, Step.WAIT, Step.INSTALL);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -42,6 +43,7 @@ final class FakeSite implements AutoCloseable {
     private final List<Integer> ports;
     private final Map<Integer, FakeZooKeeper> servers = new HashMap<>();
     private final Map<Integer, ConfigText> texts = new HashMap<>();
+    private final Map<Integer, Thread> peers = new ConcurrentHashMap<>();
     private final List<TakeOver> takeOvers = new ArrayList<>();
 
     FakeSite(Path directory, int size) throws IOException {
@@ -120,7 +122,20 @@ final class FakeSite implements AutoCloseable {
     }
 
     Future<ServerConfig> standBy(int id, TakeOver takeOver) {
-        return threads.submit(() -> takeOver.await(ServerConfig.of(text(id)), text(id), () -> {}));
+        return threads.submit(() -> {
+            peers.put(id, Thread.currentThread());
+            try {
+                return takeOver.await(ServerConfig.of(text(id)), text(id), () -> {});
+            } finally {
+                peers.remove(id);
+            }
+        });
+    }
+
+    /** Ends a peer that stands by. */
+    void stopPeer(int id) {
+        peers.get(id).interrupt();
+        await().atMost(PATIENCE).until(() -> !peers.containsKey(id));
     }
 
     List<Future<ServerConfig>> standBy() {

@@ -84,6 +84,26 @@ class ReadinessTest {
     }
 
     @Test
+    void aPeerThatWasReadyBeforeTheEnsembleWasRebuiltStartsNoTakeOver() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            List<Future<ServerConfig>> peers = site.standBy();
+            site.awaitStatus(READY);
+            site.stopPeer(1);
+            site.stopPeer(2);
+            site.stopServers();
+            for (int id : List.of(1, 2)) {
+                Files.move(site.files(id), directory.resolve("old-" + id));
+                Files.createDirectory(site.files(id));
+                site.write(id, ZXID - 1, new DataTree(), Map.of());
+                site.standBy(id, site.takeOver(id));
+            }
+            site.awaitStatus("not ready: no peer has seen ZooKeeper running and ready");
+            assertNobodyFencesAfterTheStop(site);
+            assertThat(peers.get(2)).isNotDone();
+        }
+    }
+
+    @Test
     void aServerAtItsLimitOnConnectionsCanBeTakenOver() throws IOException {
         try (FakeSite site = new FakeSite(directory, 1)) {
             site.server(1).mode = FakeZooKeeper.FULL;
