@@ -31,6 +31,12 @@ final class PortReservation {
         }
     }
 
+    static void requireClientPortsFree(ZooKeeperSetup setup, String advice) throws IOException {
+        for (HostPort address : setup.clientAddresses()) {
+            bind(address, advice).close();
+        }
+    }
+
     /** Tries the addresses that the peer binds only behind the fence, unless ZooKeeper is going to release them. */
     static void requireNewPortsFree(ServerConfig peer, ZooKeeperSetup setup) throws IOException {
         for (HostPort address : Arrays.asList(peer.peers(), peer.admin(), peer.webSocket())) {

@@ -75,6 +75,11 @@ public final class TakeOver {
             ZooKeeperSetup setup = ZooKeeperSetup.read(file, config.id());
             ZooKeeperFence fence = new ZooKeeperFence(setup.logDir());
             if (fence.stage() == null && setup.hasLostId() && !fence.hasLogs()) {
+                // A volume that is not mounted looks the same, and a start would leave data that blocks the take-over.
+                PortReservation.requireClientPortsFree(
+                        setup,
+                        setup.dataDir() + " has no myid, so if ZooKeeper runs there, give this peer its files"
+                                + " at the paths in " + file);
                 LOG.warn(
                         "{} has no myid, and ZooKeeper has no logs, so the take-over is over. Joining the other peers",
                         setup.dataDir());

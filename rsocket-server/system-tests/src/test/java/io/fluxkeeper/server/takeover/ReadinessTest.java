@@ -237,6 +237,17 @@ class ReadinessTest {
     }
 
     @Test
+    void aRunningServerWhoseFilesAreNotMountedIsNotMistakenForADeletedOne() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            Files.move(site.dataDir(1), directory.resolve("elsewhere"));
+            assertThat(site.standBy(1, site.takeOver(1)))
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withMessageContaining(site.dataDir(1) + " has no myid");
+        }
+    }
+
+    @Test
     void anEmptyPeerRejoinsAfterZooKeepersDirectoryIsDeleted() throws Exception {
         try (FakeSite site = new FakeSite(directory, 3)) {
             site.stopServers();
