@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -53,6 +54,15 @@ final class DryRun {
             follow(readSetup());
         } catch (IOException | StartException | ConfigException failure) {
             checklist.put(new Check(Topic.CONFIGURATION, Result.FAIL, Tools.describe(failure)));
+            checks = checklist.all();
+        } catch (OutOfMemoryError exhausted) {
+            // The copy of the tree is garbage by now, so there is room for the report.
+            checklist.put(
+                    new Check(
+                            Topic.HEAP,
+                            Result.FAIL,
+                            "the heap of " + (MemoryBudgets.ofThisJvm().heap() >> 20)
+                                    + " MiB cannot hold ZooKeeper's tree with its values; raise -Xmx to at least ZooKeeper's heap"));
             checks = checklist.all();
         }
         boolean ready =
@@ -135,10 +145,11 @@ final class DryRun {
         for (Report report : reports) {
             if (report.phase() != Phase.UNREACHABLE) {
                 ServerState server = report.server();
+                boolean hasEpoch = report.knowsFiles() && report.epoch() != Report.NO_VOTE;
                 servers.addObject()
                         .put("id", report.peer().value())
                         .put("mode", Check.label(server.mode()))
-                        .put("epoch", report.epoch() == Report.NO_VOTE ? null : Long.valueOf(report.epoch()))
+                        .put("epoch", hasEpoch ? Long.valueOf(report.epoch()) : null)
                         .put("version", server.version().equals(ServerState.NO_VERSION) ? null : server.version())
                         .put("connections", server.connections() < 0 ? null : Long.valueOf(server.connections()))
                         .put("watches", server.watches() < 0 ? null : Long.valueOf(server.watches()));

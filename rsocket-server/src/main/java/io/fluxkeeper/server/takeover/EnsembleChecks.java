@@ -26,7 +26,7 @@ final class EnsembleChecks {
         this.all = all;
         List<Report> voters = where(report -> report.epoch() != Report.NO_VOTE);
         this.quorum = voters.stream()
-                .filter(report -> report.server().mode().mayServe())
+                .filter(report -> report.knowsFiles() && report.server().mode().mayServe())
                 .collect(Collectors.groupingBy(Report::epoch))
                 .values()
                 .stream()
@@ -39,9 +39,15 @@ final class EnsembleChecks {
 
     /** Returns {@link ServingQuorum#NONE} if there is none now. */
     ServingQuorum servingQuorum() {
-        return quorum.isEmpty()
-                ? ServingQuorum.NONE
-                : new ServingQuorum(Set.copyOf(ids(quorum)), serving().stream().anyMatch(ServerState::hasOpenExists));
+        if (quorum.isEmpty()) {
+            return ServingQuorum.NONE;
+        }
+        Report slowest = Collections.min(quorum, Report.ELECTION);
+        return new ServingQuorum(
+                Set.copyOf(ids(quorum)),
+                serving().stream().anyMatch(ServerState::hasOpenExists),
+                slowest.epoch(),
+                slowest.zxid());
     }
 
     /** The servers that may have clients, observers included. */
@@ -95,8 +101,11 @@ final class EnsembleChecks {
     }
 
     private Check quorum() {
+        if (quorum.isEmpty() && !unchecked().isEmpty()) {
+            return new Check(Topic.QUORUM, Result.UNKNOWN, describeUnchecked());
+        }
         if (quorum.isEmpty()) {
-            String modes = where(report -> report.phase() != Phase.UNREACHABLE).stream()
+            String modes = all.stream()
                     .map(report -> report.peer() + " "
                             + Check.label(report.server().mode()).replace('_', ' '))
                     .collect(Collectors.joining(", "));
@@ -115,12 +124,16 @@ final class EnsembleChecks {
                 : new Check(
                         Topic.QUORUM,
                         Result.UNKNOWN,
-                        "servers " + unknown + " run, but do not answer srvr over TLS;"
-                                + " ZooKeeper must accept the peer's tls.certificate as a client certificate");
+                        "servers " + unknown + " run, but close the connection instead of answering srvr;"
+                                + " maxClientCnxns and maxCnxns must leave the peer two connections, and a secure port"
+                                + " must accept its tls.certificate as a client certificate");
     }
 
     /** ZooKeeper itself would elect such a server, and so lose writes, if it restarted during the move. */
     private Check epochs() {
+        if (!unchecked().isEmpty()) {
+            return new Check(Topic.EPOCHS, Result.UNKNOWN, describeUnchecked());
+        }
         if (quorum.isEmpty()) {
             return new Check(Topic.EPOCHS, Result.UNKNOWN, "not checked, because ZooKeeper has no quorum");
         }
@@ -140,6 +153,14 @@ final class EnsembleChecks {
                                 + " (epoch " + newest.epoch()
                                 + "), so their data is from another ensemble; stop them, move their version-2"
                                 + " directories away, and start them again");
+    }
+
+    private List<PeerId> unchecked() {
+        return ids(where(report -> !report.knowsFiles()));
+    }
+
+    private String describeUnchecked() {
+        return "not checked, because peers " + unchecked() + " have not checked their servers";
     }
 
     Check version() {

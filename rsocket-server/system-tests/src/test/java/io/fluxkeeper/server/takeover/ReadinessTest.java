@@ -83,6 +83,37 @@ class ReadinessTest {
         }
     }
 
+    @Test
+    void aPeerThatWasReadyBeforeTheEnsembleWasRebuiltStartsNoTakeOver() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            List<Future<ServerConfig>> peers = site.standBy();
+            site.awaitStatus(READY);
+            site.stopPeer(1);
+            site.stopPeer(2);
+            site.stopServers();
+            for (int id : List.of(1, 2)) {
+                Files.move(site.files(id), directory.resolve("old-" + id));
+                Files.createDirectory(site.files(id));
+                site.write(id, ZXID - 1, new DataTree(), Map.of());
+                Future<ServerConfig> unused = site.standBy(id, site.takeOver(id));
+            }
+            site.awaitStatus("not ready: no peer has seen ZooKeeper running and ready");
+            assertNobodyFencesAfterTheStop(site);
+            assertThat(peers.get(2)).isNotDone();
+        }
+    }
+
+    @Test
+    void aServerAtItsLimitOnConnectionsCanBeTakenOver() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 1)) {
+            site.server(1).mode = FakeZooKeeper.FULL;
+            List<Future<ServerConfig>> peers = site.standBy();
+            site.awaitStatus(READY, "not checked: [quorum");
+            site.stopServers();
+            assertThat(peers.get(0)).succeedsWithin(PATIENCE);
+        }
+    }
+
     private static void logCreates(Path files, String... paths) throws IOException {
         try (FileTxnLog log = new FileTxnLog(files.toFile())) {
             for (int i = 1; i <= paths.length; i++) {
@@ -202,6 +233,17 @@ class ReadinessTest {
                 peer.end(RunningPeer::stop);
                 peer.terminated().get();
             }
+        }
+    }
+
+    @Test
+    void aRunningServerWhoseFilesAreNotMountedIsNotMistakenForADeletedOne() throws IOException {
+        try (FakeSite site = new FakeSite(directory, 3)) {
+            Files.move(site.dataDir(1), directory.resolve("elsewhere"));
+            assertThat(site.standBy(1, site.takeOver(1)))
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withMessageContaining(site.dataDir(1) + " has no myid");
         }
     }
 
