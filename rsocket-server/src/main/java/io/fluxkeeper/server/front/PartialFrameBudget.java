@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Limits the memory used by the partly received frames of all connections. Used by all event loops.
  *
  * <p>Frames are read freely into the first quarter of the budget, so a length that is merely announced costs nothing.
- * Beyond that, memory is scarce: a large frame is read on only when its whole length is reserved in the second quarter.
- * A reserved frame needs no more memory to complete, so waiting cannot deadlock. While frames wait, senders that stall
- * are closed. The remaining half holds small frames and the first bytes of the waiting ones. If that overflows too, the
- * connection with the oldest unreserved frame is closed.
+ * Beyond that, memory is scarce: a large frame is read on only when its whole length is reserved in the second quarter,
+ * or in a spare sixteenth. A reserved frame needs no more memory to complete, so waiting cannot deadlock. While frames
+ * wait, senders that stall are closed. The rest holds small frames and the first bytes of the waiting ones. If that
+ * overflows too, the connection with the oldest unreserved frame is closed.
  */
 public final class PartialFrameBudget {
     /** A frame of at most this size never waits. */
@@ -66,7 +66,7 @@ public final class PartialFrameBudget {
 
     public PartialFrameBudget(long max) {
         this.max = max;
-        this.reservations = new FrameReservations(Math.max(1, max / 4));
+        this.reservations = new FrameReservations(Math.max(1, max / 4), max / 16);
     }
 
     /** The total bytes buffered or reserved for the incomplete frames of all connections. */

@@ -123,6 +123,29 @@ class WaitingFramesTest {
     }
 
     @Test
+    void manyLaterSendersPassABacklogOfStalledOnesTogether() {
+        senders(40, FRAME - 1);
+        run(1);
+        List<Sender> writers = senders(10, FRAME);
+        run(3);
+        assertThat(writers).allMatch(Sender::isDelivered);
+    }
+
+    @Test
+    void smallerFramesDoNotWaitForSlowSendersOfLargerOnes() {
+        List<Sender> slow = senders(12, FRAME);
+        slow.forEach(sender -> sender.readsPerTick = 5);
+        run(4);
+        List<Sender> writers =
+                Stream.generate(() -> new Sender(20_000, 20_000)).limit(30).toList();
+        run(1);
+        assertThat(writers).allMatch(Sender::isDelivered);
+        assertThat(slow).noneMatch(Sender::isDelivered);
+        run(90);
+        assertThat(slow).allMatch(Sender::isDelivered);
+    }
+
+    @Test
     void aTrickleCountsAsAStall() {
         senders(4, 300_000);
         run(1);
