@@ -179,6 +179,11 @@ choose_tool_options() {
   options=() user=''
   for option in "${words[@]}"; do
     [[ ! $option =~ ^($PEER_ONLY) ]] || continue
+    # An @-file that could not be read. Inside another one, the JVM would take it for the main class.
+    if [[ $option == @* ]]; then
+      options+=("$option")
+      continue
+    fi
     user+=" $option"
     option=${option//\\/\\\\}
     tool_options+=\"${option//\"/\\\"}\"$'\n'

@@ -43,6 +43,16 @@ class ToolsBesideAPeerIT extends Installation {
     }
 
     @Test
+    void aToolReportsAnOptionsFileThatItCannotRead() throws Exception {
+        Path missing = directory.resolve("missing.options");
+
+        Result checked = check("FLUXKEEPER_SERVER_OPTS=@" + missing, directory.resolve("data"));
+
+        assertThat(checked.output()).contains("could not open", missing.toString());
+        assertThat(checked.code()).isNotZero();
+    }
+
+    @Test
     void checkWarnsOfAHeapAboveTheMachinesMemory() throws Exception {
         long memory =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
