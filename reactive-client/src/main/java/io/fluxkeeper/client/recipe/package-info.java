@@ -1,7 +1,7 @@
 /**
- * Coordination recipes such as locks, leader election and queues, one family per package, built only on the public
- * client API. Start with {@link io.fluxkeeper.client.recipe.lock.DistributedLock}; {@code docs/recipes.md} lists the
- * guarantees and costs of each recipe. The {@code support} package is internal.
+ * Coordination recipes such as locks, leader election and queues, one family per package. Start with
+ * {@link io.fluxkeeper.client.recipe.lock.DistributedLock}; {@code docs/recipes.md} lists the guarantees and costs of
+ * each recipe. The {@code support} package is internal.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe;
