@@ -45,7 +45,7 @@ class CompactItemsTest {
         assertThat(batch.remaining()).isZero();
     }
 
-    /** The expectation follows {@code pipeline.md}, field by field. */
+    /** The expectation follows {@code docs/reference/pipeline.md}, field by field. */
     @Test
     void theLayoutIsTheDocumentedOne() {
         WatchItem item = new WatchItem.Changed(
