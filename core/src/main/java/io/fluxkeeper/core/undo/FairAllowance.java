@@ -30,6 +30,9 @@ final class FairAllowance extends SmallRow {
 
     private int left = BYTES_PER_MINUTE;
 
+    /** No user has used less, including those who are yet to come. It refuses most writes of a busy minute without a lookup. */
+    private int usedMin;
+
     FairAllowance(String key, UndoLog.Hash hashes) {
         super(key, hashes);
     }
@@ -38,6 +41,7 @@ final class FairAllowance extends SmallRow {
         if (count > 0) {
             Arrays.fill(slots, (short) 0);
             count = 0;
+            usedMin = 0;
             left = BYTES_PER_MINUTE;
             changed();
         }
@@ -55,7 +59,7 @@ final class FairAllowance extends SmallRow {
 
     /** Charges the weight to the user if it fits. */
     boolean admit(long user, long weight) {
-        if (2 * weight > left) {
+        if (usedMin + weight > left - weight) {
             return false;
         }
         long key = count < USERS_MAX || indexOf(user) != 0 ? user : FURTHER_USERS;
@@ -88,8 +92,20 @@ final class FairAllowance extends SmallRow {
             users[count] = user;
             used[count] = 0;
         }
+        int before = used[slots[slot]];
         used[slots[slot]] += weight;
         left -= weight;
+        if (count > USERS_MAX && before == usedMin) {
+            usedMin = leastUsed();
+        }
+    }
+
+    private int leastUsed() {
+        int least = used[1];
+        for (int i = 2; i <= count && least > usedMin; i++) {
+            least = Math.min(least, used[i]);
+        }
+        return least;
     }
 
     @Override

@@ -11,6 +11,7 @@ abstract class SmallRow {
     private final String key;
     private final UndoLog.Hash hashes;
     private byte @Nullable [] encoded;
+    private int lastLength;
     private long hash;
     private boolean dirty;
 
@@ -46,11 +47,12 @@ abstract class SmallRow {
     private byte[] encode() {
         byte[] bytes = encoded;
         if (bytes == null) {
-            BinaryWriter out = new BinaryWriter();
+            BinaryWriter out = new BinaryWriter(lastLength);
             writeTo(out);
             bytes = out.toByteArray();
             hash = hashes.of(key, bytes, 0, bytes.length);
             encoded = bytes;
+            lastLength = bytes.length;
         }
         return bytes;
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,27 @@ class FairAllowanceTest {
             assertThat(allowance.admit(-2, 1)).isFalse();
             assertThat(allowance.admit(0, MEBIBYTE)).isTrue();
             assertThat(allowance.admit(0, 1)).isFalse();
+            allowance.startMinute();
+        }
+    }
+
+    @Test
+    void admitsExactlyWhatLeavesAsMuchAsTheUserThenHolds() {
+        Random random = new Random(2);
+        for (int minute = 0; minute < 2; minute++) {
+            Map<Integer, Integer> used = new HashMap<>();
+            int left = FairAllowance.BYTES_PER_MINUTE;
+            for (int i = 0; i < 100_000; i++) {
+                int user = random.nextInt(3_000);
+                int weight = 1 + random.nextInt(400);
+                int account = used.size() < FairAllowance.USERS_MAX || used.containsKey(user) ? user : -1;
+                boolean fits = used.getOrDefault(account, 0) + weight <= left - weight;
+                assertThat(allowance.admit(user, weight)).isEqualTo(fits);
+                if (fits) {
+                    used.merge(account, weight, Integer::sum);
+                    left -= weight;
+                }
+            }
             allowance.startMinute();
         }
     }
