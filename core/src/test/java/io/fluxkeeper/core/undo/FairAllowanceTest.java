@@ -54,6 +54,9 @@ class FairAllowanceTest {
             }
             allowance.startMinute();
         }
+        for (int half = FairAllowance.BYTES_PER_MINUTE / 2; half > 0; half /= 2) {
+            assertThat(allowance.admit(half, half)).isTrue();
+        }
     }
 
     @Test
