@@ -3,6 +3,7 @@ package io.fluxkeeper.client.support;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -16,14 +17,28 @@ final class CloseSteps {
     /** The registered steps. The set is insertion-ordered, so that a simulation runs them in a repeatable order. */
     private final Set<Step> steps = new LinkedHashSet<>();
 
+    private int added;
     private boolean started;
 
     private static final class Step {
+        private final int number;
         private Mono<Void> action;
         private boolean cached;
 
-        Step(Mono<Void> action) {
+        Step(int number, Mono<Void> action) {
+            this.number = number;
             this.action = action;
+        }
+
+        /** Every lock adds steps, and an identity hash would cost each of them a call into the JVM. */
+        @Override
+        public int hashCode() {
+            return number;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return this == other;
         }
 
         /** Most steps never run, so the operators are added only here. */
@@ -40,8 +55,9 @@ final class CloseSteps {
 
     /** Registers a step until the result is disposed. After {@link #start}, runs the step at once instead. */
     Disposable add(Mono<Void> action) {
-        Step step = new Step(action);
+        Step step;
         synchronized (this) {
+            step = new Step(added++, action);
             if (!started) {
                 steps.add(step);
                 return () -> remove(step);

@@ -37,9 +37,6 @@ public final class FatalErrors {
     /** The context key that marks the strategy as the client's own, which a nested work may replace. */
     private static final Object OWN_STRATEGY = new Object();
 
-    /** The context key of what drops an error as if there were no work around it. */
-    private static final Object PLAIN_DROP = new Object();
-
     /** Tested when the first work starts. */
     private static final class Supported {
         static final boolean STRATEGY = ReactorAssumptions.holds(
@@ -60,21 +57,22 @@ public final class FatalErrors {
     /** Passes the fatal errors in the work to {@code fail}, which must cancel the work. */
     public static <T> Flux<T> intercept(Flux<T> work, ContextView context, Consumer<Throwable> fail) {
         RunningWork running = new RunningWork(context, fail);
-        Flux<T> marked = running.mark(work);
+        Context added = Context.empty();
         if (Supported.DROP_HOOK) {
             // Mono.fromFuture drops what its subscriber throws.
-            Consumer<Throwable> drop = context.hasKey(PLAIN_DROP)
-                    ? context.get(PLAIN_DROP)
-                    : thrown -> Operators.onErrorDropped(thrown, Context.of(context));
-            Consumer<Throwable> dropped = running::fail;
-            marked = marked.contextWrite(Context.of(PLAIN_DROP, drop, DROPPED, dropped.andThen(drop)));
+            Consumer<Throwable> dropped = thrown -> {
+                running.fail(thrown);
+                Operators.onErrorDropped(thrown, Context.of(running.outermostContext()));
+            };
+            added = Context.of(DROPPED, dropped);
         }
-        if (!Supported.STRATEGY || context.hasKey(STRATEGY) && !context.hasKey(OWN_STRATEGY)) {
-            return marked;
+        boolean ownStrategy = context.hasKey(OWN_STRATEGY);
+        if (!Supported.STRATEGY || context.hasKey(STRATEGY) && !ownStrategy) {
+            return running.mark(work, added);
         }
         // Operators consult this predicate before they rethrow, which also covers sources other than the client. It
         // continues nothing.
-        return marked.contextWrite(Context.of(OWN_STRATEGY, true))
+        return running.mark(work, ownStrategy ? added : added.put(OWN_STRATEGY, true))
                 .onErrorContinue(
                         thrown -> {
                             if (Exceptions.isJvmFatal(thrown) && !isSignalled()) {

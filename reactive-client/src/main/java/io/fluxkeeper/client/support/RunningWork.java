@@ -63,12 +63,25 @@ public final class RunningWork {
         }
     }
 
-    /** Returns the work's publisher, whose code runs with this mark while its subscriber's code does not. Subscribe once. */
-    <T> Flux<T> mark(Publisher<T> work) {
+    /** Returns the context as it is outside this work and all that enclose it. */
+    ContextView outermostContext() {
+        RunningWork work = this;
+        while (work.outer != null) {
+            work = work.outer;
+        }
+        return work.context;
+    }
+
+    /**
+     * Returns the work's publisher, whose code runs with this mark while its subscriber's code does not. Subscribe once.
+     *
+     * @param added further entries for the work's context
+     */
+    <T> Flux<T> mark(Publisher<T> work, ContextView added) {
         return new Flux<>() {
             @Override
             public void subscribe(CoreSubscriber<? super T> actual) {
-                run(RunningWork.this, () -> work.subscribe(new Boundary<T>(actual)));
+                run(RunningWork.this, () -> work.subscribe(new Boundary<T>(actual, added)));
             }
         };
     }
@@ -76,9 +89,9 @@ public final class RunningWork {
     private final class Boundary<T> extends SignalRelay<T> {
         private final Context inner;
 
-        Boundary(CoreSubscriber<? super T> actual) {
+        Boundary(CoreSubscriber<? super T> actual, ContextView added) {
             super(actual);
-            inner = actual.currentContext().put(RunningWork.class, RunningWork.this);
+            inner = actual.currentContext().putAll(added).put(RunningWork.class, RunningWork.this);
         }
 
         @Override

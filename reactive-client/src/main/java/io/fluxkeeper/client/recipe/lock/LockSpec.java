@@ -175,6 +175,8 @@ public final class LockSpec {
     /** Lists the lock paths. */
     @Override
     public String toString() {
-        return parts.stream().map(part -> part.path().value()).collect(Collectors.joining(" and "));
+        return parts.size() == 1 // every grant describes itself with this
+                ? parts.get(0).path().value()
+                : parts.stream().map(part -> part.path().value()).collect(Collectors.joining(" and "));
     }
 }

@@ -3,17 +3,20 @@ package io.fluxkeeper.client.recipe.support;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.Shutdown;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /**
@@ -72,14 +75,22 @@ public final class WorkScope {
      * scope has already stopped; the caller must not start its work then.
      */
     public @Nullable Disposable hold() {
-        return holds.updateAndGet(now -> now == STOPPED ? now : now + 1) == STOPPED
-                ? null
-                : Disposables.composite(this::dropHold);
+        return holds.updateAndGet(now -> now == STOPPED ? now : now + 1) == STOPPED ? null : new Hold();
     }
 
-    private void dropHold() {
-        if (holds.updateAndGet(now -> now == 1 ? STOPPED : now - 1) == STOPPED) {
-            stopped.tryEmitEmpty();
+    private final class Hold implements Disposable {
+        private final AtomicBoolean dropped = new AtomicBoolean();
+
+        @Override
+        public void dispose() {
+            if (!dropped.getAndSet(true) && holds.updateAndGet(now -> now == 1 ? STOPPED : now - 1) == STOPPED) {
+                stopped.tryEmitEmpty();
+            }
+        }
+
+        @Override
+        public boolean isDisposed() {
+            return dropped.get();
         }
     }
 
@@ -105,49 +116,55 @@ public final class WorkScope {
 
     /** Like {@link #run(Supplier, Mono)}, for a recipe that chooses what a shutdown does. */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, Mono<Void> stop, AtShutdown atShutdown) {
-        Mono<T> settled = Mono.defer(() -> holds.get() == STOPPED
-                ? Mono.empty()
-                : Mono.firstWithSignal(stopped(), Mono.defer(lease::awaitExpiry))
-                        .then(Mono.empty()));
-        return new Until<>(
-                        untilShutdown(OverrunDetector.<T>monitor(description, work), atShutdown),
-                        stop,
-                        Until.Then.COMPLETE)
-                .onErrorResume(failure -> settled.then(Mono.error(failure)))
-                .concatWith(settled);
+        Flux<T> monitored = OverrunDetector.monitor(description, work);
+        Mono<Void> settled = Mono.defer(() ->
+                holds.get() == STOPPED ? Mono.empty() : Mono.firstWithSignal(stopped(), lease.awaitExpiry()));
+        return new Flux<>() {
+            @Override
+            public void subscribe(CoreSubscriber<? super T> actual) {
+                Context context = actual.currentContext();
+                ScopedWork<T> scoped = new ScopedWork<>(actual, context.put(WorkScope.class, WorkScope.this), settled);
+                scoped.open(stop);
+                stopAtShutdown(scoped, atShutdown);
+                Disposable hold = enter(context);
+                if (hold != null) {
+                    scoped.run(FatalErrors.intercept(monitored, context, scoped::fail), hold);
+                }
+            }
+        };
     }
 
-    /** Lets a shutdown stop the work and wait for it. A fatal error in the work cancels it too, and fails the stream. */
-    private <T> Flux<T> untilShutdown(Flux<T> work, AtShutdown atShutdown) {
-        return Flux.deferContextual(context -> {
-            Shutdown shutdown = lease.client().recipeHost().shutdown();
-            Sinks.Empty<Void> closing = Sinks.empty();
-            whenStopped(shutdown.onStop(Mono.defer(() -> {
-                if (atShutdown == AtShutdown.CANCEL_AND_FAIL && !shutdown.isClosing()) {
-                    closing.tryEmitError(Shutdown.stopped());
-                } else if (atShutdown != AtShutdown.AWAIT) {
-                    closing.tryEmitEmpty();
-                }
-                return stopped();
-            })));
-            return new Until<>(
-                    track(FatalErrors.intercept(work, context, closing::tryEmitError), context),
-                    closing.asMono(),
-                    Until.Then.STAY_OPEN);
-        });
+    private void stopAtShutdown(ScopedWork<?> work, AtShutdown atShutdown) {
+        Shutdown shutdown = lease.client().recipeHost().shutdown();
+        whenStopped(shutdown.onStop(Mono.defer(() -> {
+            if (atShutdown == AtShutdown.CANCEL_AND_FAIL && !shutdown.isClosing()) {
+                work.fail(Shutdown.stopped());
+            } else if (atShutdown != AtShutdown.AWAIT) {
+                work.cancelWork();
+            }
+            return stopped();
+        })));
     }
 
     /**
-     * Returns the work in this scope, to be subscribed to at once. If this recipe runs inside another recipe, also keeps the outer recipe from
-     * releasing its lock, partition or claim until this scope has stopped.
+     * Like {@link #hold}. If this recipe runs inside another recipe, also keeps the outer recipe from releasing its lock, partition or
+     * claim until this scope has stopped.
      */
-    private <T> Flux<T> track(Flux<T> work, ContextView context) {
-        Disposable outer = holdIn(context);
-        if (outer == null) {
-            return Flux.never();
+    private @Nullable Disposable enter(ContextView context) {
+        WorkScope outer = of(context);
+        if (outer != null) {
+            Disposable outerHold = outer.hold();
+            if (outerHold == null) {
+                return null;
+            }
+            whenStopped(outerHold);
         }
-        whenStopped(outer);
-        Disposable subscribed = hold();
+        return hold();
+    }
+
+    /** Returns the work in this scope, to be subscribed to at once. */
+    private <T> Flux<T> track(Flux<T> work, ContextView context) {
+        Disposable subscribed = enter(context);
         return subscribed == null
                 ? Flux.never()
                 : work.contextWrite(inner -> inner.put(WorkScope.class, this))
