@@ -34,6 +34,8 @@ final class Applier {
      */
     private static final long SLICE_BYTES = MemoryBudgets.ofThisJvm().dirtyRows();
 
+    private static final int LOOKAHEAD_ENTRIES = 32;
+
     private final ReplicaContext context;
     private final LeaderSequencer sequencer;
     private final WriteProcessor writes;
@@ -113,6 +115,9 @@ final class Applier {
         }
         int executed = 0;
         while (executed < due.size() && (executed == 0 || context.state.dirtyBytes() < SLICE_BYTES)) {
+            if (executed % LOOKAHEAD_ENTRIES == 0 && executed + 1 < due.size()) {
+                lookAhead(executed);
+            }
             execute(due.get(executed++), effects);
         }
         backlog = executed < due.size();
@@ -152,6 +157,15 @@ final class Applier {
             due.addAll(delivered);
             delivered.clear();
         }
+    }
+
+    private void lookAhead(int from) {
+        int to = Math.min(due.size(), from + LOOKAHEAD_ENTRIES);
+        List<byte[]> payloads = new ArrayList<>(to - from);
+        for (int i = from; i < to; i++) {
+            payloads.add(due.get(i).payload());
+        }
+        context.state.lookAhead(payloads);
     }
 
     private void execute(List<ReplicatedEntry> entries, List<ReplicaEffect> effects) {

@@ -67,6 +67,7 @@ public final class StateMachine {
     private final StateRows rows;
     private final int supportedVersion;
     private final Reader reader = new Reader(List.of(Identity.SUPER));
+    private final Lookahead lookahead = new Lookahead();
     private Zxid applied;
     private long lastTimeMillis;
 
@@ -133,6 +134,11 @@ public final class StateMachine {
                 sessions.settings().undoBytesMax());
     }
 
+    /** Announces the payloads that {@link #apply} will get next, in order. This only makes it faster. */
+    public void lookAhead(List<byte[]> payloads) {
+        lookahead.read(payloads, tree);
+    }
+
     /** Applies a log entry whose checksum is not known yet. */
     public Applied apply(Zxid zxid, byte[] payload) {
         return apply(zxid, ChecksummedBytes.of(payload));
@@ -156,10 +162,12 @@ public final class StateMachine {
         }
         boolean large = payload.bytes().length > BlobRef.LENGTH_MIN && leavesValuesInJournal();
         EntryBlobs values = large ? new EntryBlobs(zxid, payload) : null;
-        Transaction transaction;
+        Transaction transaction = lookahead.take(payload.bytes());
         try {
-            BinaryReader in = new BinaryReader(payload.bytes());
-            transaction = TransactionCodec.decode(values == null ? in : in.withArrayListener(values));
+            if (transaction == null) {
+                BinaryReader in = new BinaryReader(payload.bytes());
+                transaction = TransactionCodec.decode(values == null ? in : in.withArrayListener(values));
+            }
             requireKnown(transaction);
         } catch (UnknownFormatException newer) {
             throw new UnknownFormatException(

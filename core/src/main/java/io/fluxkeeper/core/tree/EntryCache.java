@@ -3,6 +3,7 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.znode.PackedAcl;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -46,6 +47,10 @@ final class EntryCache {
 
     private long bytes;
 
+    /** Keeps the compiler from removing the reads of {@link #prefetch}. */
+    @SuppressWarnings("UnusedVariable")
+    private int prefetched;
+
     EntryCache(LongSupplier bytesMax, Consumer<ZnodeEntry> beforeEviction) {
         this.bytesMax = bytesMax;
         this.beforeEviction = beforeEviction;
@@ -57,6 +62,19 @@ final class EntryCache {
             entry.used = true;
         }
         return entry;
+    }
+
+    /** The hashes are computed first, so that the loop of lookups is short enough for the processor to overlap several. */
+    void prefetch(List<String> paths) {
+        int sum = 0;
+        for (int i = 0; i < paths.size(); i++) {
+            sum += paths.get(i).hashCode();
+        }
+        for (int i = 0; i < paths.size(); i++) {
+            ZnodeEntry entry = byPath.get(paths.get(i));
+            sum += entry == null ? 0 : entry.znode.version();
+        }
+        prefetched = sum;
     }
 
     /**

@@ -131,6 +131,10 @@ final class ZnodeMap {
         }
     }
 
+    void prefetch(List<String> paths) {
+        cache.prefetch(paths);
+    }
+
     /** Notes that a cached entry has changed. */
     void changed(ZnodeEntry entry) {
         if (!entry.stale) {

@@ -178,6 +178,11 @@ public final class ZnodeTree {
         return znodes.get(path);
     }
 
+    /** Brings the cached znodes among these into the processor's cache, and changes nothing. */
+    public void prefetch(List<String> paths) {
+        znodes.prefetch(paths);
+    }
+
     /** Returns the parent's entry; null for the root. */
     @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
         return znodes.parentOf(entry);
