@@ -1,8 +1,9 @@
 package io.fluxkeeper.server.fault;
 
 /**
- * The commands of {@code docs/members.md} and {@code docs/backup.md} for each way of changing a running service.
- * {@link OperatorWays} runs them verbatim, each on its peer's machine, replacing the process that runs there.
+ * The commands of {@code docs/members.md}, {@code docs/older-versions.md} and {@code docs/backup.md} for each way of
+ * changing a running service. {@link OperatorWays} runs them verbatim, each on its peer's machine, replacing the process
+ * that runs there.
  */
 final class ManualCommands {
     static final String START_ONE = """
