@@ -106,6 +106,9 @@
         <include>rsocket-server/docs/**</include>
         <include>rsocket-server/system-tests/src/test/java/example/*.java</include>
         <include>samples/*/README.md</include>
+        <include>samples/applications/*/src/main/**</include>
+        <include>samples/quickstart/src/main/java/**</include>
+        <include>samples/word-count/src/main/java/**</include>
         <include>samples/benchmark/latency.svg</include>
         <include>samples/kotlin/src/test/kotlin/CoroutinesTest.kt</include>
         <include>samples/spring-boot/src/main/java/example/Greeter.java</include>
