@@ -4,9 +4,11 @@ import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,6 +67,9 @@ final class Comparison {
                 floors.add(LatencyFloor.measure(group.directory()));
                 launches.add(launch(competitors, i));
                 print(competitors, launches, floors);
+                if (options.plot != null) {
+                    Files.writeString(options.plot, plot(competitors, launches));
+                }
             }
         }
     }
@@ -171,6 +176,22 @@ final class Comparison {
                 .forEach(out::println);
         out.println();
         out.println(ComparisonTable.floor(floors));
+    }
+
+    private String plot(List<ServiceSpec> competitors, List<List<Result>> launches) {
+        List<RatePlot.Group> groups = new ArrayList<>();
+        for (Options stage : stages) {
+            Map<String, Double> rates = new LinkedHashMap<>();
+            for (int service : takingPart(stage, competitors)) {
+                List<Double> medians = launches.stream()
+                        .map(launch -> Objects.requireNonNull(launch.get(service).stages().get(stage)))
+                        .map(measured -> Statistics.median(measured.rates()))
+                        .toList();
+                rates.put(competitors.get(service).name(), Statistics.median(medians));
+            }
+            groups.add(new RatePlot.Group(ComparisonTable.title(stage), rates));
+        }
+        return RatePlot.svg(groups);
     }
 
     /**

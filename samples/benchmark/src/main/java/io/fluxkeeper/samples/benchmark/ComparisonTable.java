@@ -40,6 +40,17 @@ final class ComparisonTable {
                 + (stage.warmupSeconds == 0 ? ", no warm-up" : "");
     }
 
+    /** Like {@link #label}, for a place without the table's header. */
+    static String title(Options stage) {
+        return String.format(
+                Locale.ROOT,
+                "%s: %,d bytes, %,d connections, %,d in flight",
+                stage.workload.name().toLowerCase(Locale.ROOT),
+                stage.valueBytes,
+                stage.connections,
+                stage.slots());
+    }
+
     /**
      * Formats the results of one workload, with one row per service.
      *

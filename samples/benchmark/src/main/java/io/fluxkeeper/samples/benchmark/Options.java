@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,6 +125,9 @@ final class Options {
                     + " medians are printed. Default: 3")
     int launches = 3;
 
+    @Option(names = "--plot", paramLabel = "FILE", description = "With --against, draw the median rates as SVG.")
+    @Nullable Path plot;
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -159,6 +163,11 @@ final class Options {
     void check() {
         require(plan != null || given().contains("--workload"), "Missing required option: '--workload=NAME'");
         require(plan == null || against != null, "--plan requires --against");
+        require(plot == null || against != null, "--plot requires --against");
+        require(
+                plot == null || Files.isDirectory(plot.toAbsolutePath().resolveSibling(".")),
+                "--plot must name a file in an existing directory, not %s",
+                String.valueOf(plot));
         atLeast("--connections", 1, connections);
         require(
                 inFlight >= connections

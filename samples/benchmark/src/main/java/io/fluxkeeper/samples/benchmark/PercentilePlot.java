@@ -8,7 +8,6 @@ import org.HdrHistogram.Histogram;
 
 /** Draws latency over percentile as SVG, with one panel for sets and one for gets. Both axes are logarithmic. */
 final class PercentilePlot {
-    private static final List<String> COLORS = List.of("#d55e00", "#0072b2", "#009e73", "#cc79a7");
     private static final List<String> PERCENTILES = List.of("50", "90", "99", "99.9", "99.99");
     private static final List<String> MILLIS = List.of("0.1", "1", "10", "100", "1000");
     private static final int STEPS = 80;
@@ -47,7 +46,7 @@ final class PercentilePlot {
         }
         int row = 0;
         for (Map.Entry<String, List<TailResult>> service : services.entrySet()) {
-            String color = COLORS.get(row++ % COLORS.size());
+            String color = Svg.color(row++);
             curve(service.getValue().stream().map(latencies).toList(), color);
             svg.text(6, row * LINE_HEIGHT, "start", color, service.getKey());
         }

@@ -1,9 +1,12 @@
 package io.fluxkeeper.samples.benchmark;
 
+import java.util.List;
 import java.util.Locale;
 
 /** Builds an SVG image with a white background. */
 final class Svg {
+    private static final List<String> COLORS = List.of("#d55e00", "#0072b2", "#009e73", "#cc79a7");
+
     private final StringBuilder svg = new StringBuilder();
 
     Svg(int width, int height) {
@@ -12,6 +15,11 @@ final class Svg {
                         + " font-size=\"12\">",
                 width, height);
         add("<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>");
+    }
+
+    /** The color of the service with this index. */
+    static String color(int service) {
+        return COLORS.get(service % COLORS.size());
     }
 
     String finish() {

@@ -22,6 +22,8 @@ class BenchmarkTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --plan all.plan | --plan requires --against
+            --workload get --plot rates.svg | --plot requires --against
+            --workload get --against tls --plot absent/rates.svg | --plot must name a file in an existing directory
             --plan absent --against tls | --plan: cannot read absent
             --keys 5 | Missing required option: '--workload=NAME'
             --workload get --connections 0 | --connections must be at least 1, not 0

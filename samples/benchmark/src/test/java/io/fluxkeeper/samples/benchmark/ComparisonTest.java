@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +60,16 @@ class ComparisonTest {
         assertThat(lines)
                 .extracting(line -> line.chars().filter(c -> c == '|').count())
                 .containsOnly(17L);
+    }
+
+    @Test
+    void barsAreScaledToTheFastestServiceAndLabelledWithTheirRatioToTheFirst() {
+        Map<String, Double> rates = new LinkedHashMap<>();
+        rates.put("ZooKeeper", 1_000.0);
+        rates.put("A <build>", 4_000.0);
+
+        assertThat(RatePlot.svg(List.of(new RatePlot.Group("get", rates))))
+                .containsSubsequence("width=\"100\"", ">1,000/s (1.0×)<", "width=\"400\"", "A &lt;build>", ">4,000/s (4.0×)<");
     }
 
     @Test
