@@ -38,7 +38,6 @@ class LargeTrees {
 
     private static final String HEAP = System.getProperty("scale.heap", "2g");
     private static final int ZNODES = Integer.getInteger("scale.znodes", 10_000_000);
-    private static final int START_SECONDS_MAX = Integer.getInteger("scale.startSecondsMax", 30);
     private static final int WRITES_A_SECOND = Integer.getInteger("scale.pace", 500);
     private static final int WRITES_MAX = 1_500_000;
 
@@ -91,7 +90,8 @@ class LargeTrees {
     void aLargeTreeStartsAndIsTransferredUnderWritesWithoutAnElection() throws Exception {
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory, "--found", "1,2")) {
             ensemble.peers.forEach(peer -> configure(peer, HEAP));
-            Duration start = restoreAndStart(ensemble.peer(1));
+            Duration restore = restore(ensemble.peer(1));
+            Duration start = start(ensemble.peer(1));
             ensemble.peer(2).start();
             awaitServing(ensemble.peer(2));
             ServerProcess leader = ensemble.awaitLeader();
@@ -117,23 +117,35 @@ class LargeTrees {
                     .until(() ->
                             awaitServing(third).znodes() == awaitServing(leader).znodes());
             printFootprint(third);
-            assertThat(start).as("CPU time to start").isLessThan(Duration.ofSeconds(START_SECONDS_MAX));
+            assertThat(start).as("CPU time to read the tree, against that to write it").isLessThan(restore);
         }
     }
 
-    /** Returns the CPU time until the peer responds. */
-    private static Duration restoreAndStart(ServerProcess peer) throws IOException {
+    /** Returns the CPU time of the restore. */
+    private static Duration restore(ServerProcess peer) throws IOException {
+        Duration before = cpuTimeOf(ProcessHandle.current().pid());
         DiskFiles files = new DiskFiles(peer.data());
         PeerId id = new PeerId(peer.id);
         Algorithm algorithm = ProcessEnsemble.CONSENSUS.equals("zab") ? Algorithm.ZAB : Algorithm.MULTI_PAXOS;
         long now = System.currentTimeMillis();
         new Restoration(files, new MvStateStores(files, id), new Restoration.Options(id, algorithm, now, 1))
                 .run(new GeneratedBackup(ZNODES / ClickHouseZnodes.PER_TABLE, now));
-        peer.start();
-        long znodes = awaitStatus(peer, status -> true).znodes();
-        Duration cpu = ProcessHandle.of(peer.pid())
+        Duration cpu = cpuTimeOf(ProcessHandle.current().pid()).minus(before);
+        System.out.printf("the restore takes %,d ms of CPU time%n", cpu.toMillis());
+        return cpu;
+    }
+
+    private static Duration cpuTimeOf(long pid) {
+        return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow();
+    }
+
+    /** Returns the CPU time until the peer responds. */
+    private static Duration start(ServerProcess peer) throws IOException {
+        peer.start();
+        long znodes = awaitStatus(peer, status -> true).znodes();
+        Duration cpu = cpuTimeOf(peer.pid());
         System.out.printf("-Xmx%s starts with %,d znodes in %,d ms of CPU time%n", HEAP, znodes, cpu.toMillis());
         printFootprint(peer);
         return cpu;
