@@ -20,7 +20,13 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Carries sequence counters to a copy, so that new sequential znodes there sort after the copied ones and do not collide with them. Creating a child advances a counter, so the counters are raised after the znodes are written. Not thread-safe. */
+/**
+ * Carries sequence counters to a copy, so that new sequential znodes there sort after the copied ones and do not collide
+ * with them. Creating a child advances a counter, so the counters are raised after the znodes are written.
+ *
+ * <p>Only the counter of a znode that is part of the copy is advanced by creating and deleting children. Any other parent
+ * gets one attempt to set its counter, because a name alone is no reason for thousands of writes. Not thread-safe.
+ */
 final class SequenceCounters {
     /** The leading zero tells a sequence number from a timestamp. */
     private static final Pattern NUMBERED = Pattern.compile("[^0-9](0[0-9]{9})$");
@@ -42,6 +48,9 @@ final class SequenceCounters {
 
     private ZnodePath latest = ZnodePath.ROOT;
 
+    /** The top of the subtree that is being copied. A file may have several, one after the other. */
+    private @Nullable ZnodePath top;
+
     private volatile boolean failed;
 
     /** What is known about one znode's counter. */
@@ -54,6 +63,9 @@ final class SequenceCounters {
 
         /** Whether a child has a number that the stated counter has given out. */
         boolean inUse;
+
+        /** Whether the znode is part of the copy, and not only the parent of a copied subtree. */
+        boolean isCopied;
     }
 
     SequenceCounters(FluxkeeperClient target, Console console) {
@@ -73,14 +85,19 @@ final class SequenceCounters {
     /** Records a copied znode. Its name counts too, because its parent's counter may not be part of the copy. */
     void add(ZnodePath path, int counter) {
         latest = path;
+        if (top == null || !top.contains(path)) {
+            top = path;
+        }
         if (counter > 0) {
             Counter own = pending.computeIfAbsent(path, any -> new Counter());
             own.stated = Math.max(own.stated, counter);
+            own.isCopied = true;
         }
         Matcher name = NUMBERED.matcher(path.value());
         if (name.find()) {
             int number = Integer.parseInt(name.group(1));
             Counter parent = pending.computeIfAbsent(Objects.requireNonNull(path.parent()), any -> new Counter());
+            parent.isCopied |= !path.equals(top);
             parent.inUse |= number < parent.stated;
             if (number <= BARE_NUMBER_MAX || !path.name().equals(name.group(1))) {
                 parent.guessed = Math.max(parent.guessed, number + 1);
@@ -115,9 +132,10 @@ final class SequenceCounters {
 
     /** Completes empty, or emits a message for the user. */
     private Mono<String> restore(ZnodePath path, Counter counter) {
+        int stepsMax = counter.isCopied ? ADVANCE_MAX : 0;
         Mono<String> stated = counter.stated == 0
                 ? Mono.empty()
-                : raise(path, counter.stated).map(why -> {
+                : raise(path, counter.stated, stepsMax).map(why -> {
                     if (counter.inUse) {
                         failed = true;
                     }
@@ -126,14 +144,14 @@ final class SequenceCounters {
                 });
         return counter.guessed <= counter.stated
                 ? stated
-                : stated.switchIfEmpty(raise(path, counter.guessed)
+                : stated.switchIfEmpty(raise(path, counter.guessed, stepsMax)
                         .map(why -> "warning: if the children of " + path
                                 + " are sequential, their names will repeat, because its counter was not raised: "
                                 + why));
     }
 
     /** Completes empty, or emits why the counter cannot be raised. */
-    private Mono<String> raise(ZnodePath path, int next) {
+    private Mono<String> raise(ZnodePath path, int next, int stepsMax) {
         return target.raw()
                 .multi(List.of(new RecipeOperation.Sequence(path, next)))
                 .then(Mono.<String>empty())
@@ -141,7 +159,7 @@ final class SequenceCounters {
                         failure -> failure instanceof BadRequestException || failure instanceof RefusedException,
                         refused -> target.raw()
                                 .exists(path.value())
-                                .flatMap(stat -> next - counterOf(stat) > ADVANCE_MAX
+                                .flatMap(stat -> next - counterOf(stat) > stepsMax
                                         ? Mono.just(Failures.describe(refused))
                                         : advance(path, next - counterOf(stat)).then(Mono.<String>empty())))
                 .onErrorResume(RefusedException.class, refused -> Mono.just(Failures.describe(refused)));

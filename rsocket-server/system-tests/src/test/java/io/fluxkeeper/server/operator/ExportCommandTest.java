@@ -200,6 +200,39 @@ class ExportCommandTest {
     }
 
     @Test
+    void aNumberedNameCostsOneWriteWithoutAdminOnItsParent() {
+        shell.run("create", "/accounts", "--acl", "world:anyone:cdrw");
+
+        CommandLines.Run run = shell.withInput("{\"path\":\"/accounts/0000004711\"}", "import", "-");
+        shell.run("cp", "/accounts/0000004711", "/accounts/no-0000004712");
+
+        assertThat(shell.run("stat", "--json", "/accounts").out()).contains("\"cversion\":2,");
+        assertThat(run.code()).isZero();
+        assertThat(run.err()).contains("warning: if the children of /accounts are sequential");
+    }
+
+    @Test
+    void aNumberedNameRaisesItsParentsCounterWithAdmin() {
+        shell.withInput("{\"path\":\"/single/item-0000000007\"}", "import", "-");
+
+        assertThat(shell.run("create", "--sequential", "/single/item-").out()).contains("item-0000000008");
+    }
+
+    @Test
+    void importedDirectoriesWithoutCountersContinueAfterTheirChildrenWithoutAdmin() {
+        CommandLines.Run run = shell.withInput("""
+        {"path":"/first","acl":"world:anyone:cdrw"}
+        {"path":"/first/item-0000000007"}
+        {"path":"/second","acl":"world:anyone:cdrw"}
+        {"path":"/second/item-0000000005"}
+        """, "import", "-");
+
+        assertThat(run.err()).isEmpty();
+        assertThat(shell.run("create", "--sequential", "/first/item-").out()).contains("item-0000000008");
+        assertThat(shell.run("create", "--sequential", "/second/item-").out()).contains("item-0000000006");
+    }
+
+    @Test
     void aStatedCounterThatCannotBeRestoredFailsTheImport() {
         CommandLines.Run run = shell.withInput("""
         {"path":"/items","sequence":500000,"acl":"world:anyone:cdrw"}
