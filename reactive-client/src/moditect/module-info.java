@@ -30,6 +30,7 @@ open module io.fluxkeeper.client {
     requires jdk.unsupported;
 
     exports io.fluxkeeper.client;
+    exports io.fluxkeeper.client.call to io.fluxkeeper.client.cli;
     exports io.fluxkeeper.client.connection;
     exports io.fluxkeeper.client.inspect;
     exports io.fluxkeeper.client.options;

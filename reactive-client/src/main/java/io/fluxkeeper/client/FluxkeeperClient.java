@@ -1,6 +1,10 @@
 package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.call.RecipeWrites;
+import io.fluxkeeper.client.call.RootPath;
+import io.fluxkeeper.client.call.RootPrefixer;
+import io.fluxkeeper.client.call.Values;
 import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.past.PlannedRevert;
@@ -13,7 +17,6 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
-import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
 import io.fluxkeeper.core.protocol.PastReach;
 import io.fluxkeeper.core.protocol.PastTimeline;
@@ -437,7 +440,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      * @hidden
      */
     public <T> T attachment(Class<T> type, Supplier<T> initial) {
-        return type.cast(session.attachments().computeIfAbsent(type, absent -> initial.get()));
+        return session.attachment(type, initial);
     }
 
     /**
@@ -461,7 +464,7 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         ZnodePath absolute = root.resolve(path);
         return recipe != null && recipe.contains(absolute)
                 ? this
-                : new FluxkeeperClient(session, boundSession, root, codec, new RecipeWrites(this, session, absolute));
+                : new FluxkeeperClient(session, boundSession, root, codec, new RecipeWrites(session, absolute));
     }
 
     /**
@@ -480,9 +483,5 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      */
     public Throwable relativeError(Throwable failure) {
         return !root.isNone() && failure instanceof RefusedException refused ? root.relativeError(refused) : failure;
-    }
-
-    static BadRequestException badArguments(IllegalArgumentException invalid) {
-        return new BadRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(invalid.getMessage()), invalid);
     }
 }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.call.ObservedCalls;
+import io.fluxkeeper.client.call.RootPath;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Credential;

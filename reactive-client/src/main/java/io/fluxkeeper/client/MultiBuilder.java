@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeOperation;
@@ -155,7 +156,7 @@ public final class MultiBuilder {
     @Deprecated
     public Mono<ServerReply.MultiDone> commit() {
         return validationError != null
-                ? Mono.error(FluxkeeperClient.badArguments(validationError))
+                ? Mono.error(ErrorResponses.badArguments(validationError))
                 : client.raw().multi(operations);
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.call.RootPath;
 import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.session.ClientSession;

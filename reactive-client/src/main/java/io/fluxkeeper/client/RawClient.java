@@ -1,5 +1,12 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.call.ChildStatsListing;
+import io.fluxkeeper.client.call.ChildrenListing;
+import io.fluxkeeper.client.call.ChunkedRead;
+import io.fluxkeeper.client.call.HistoryReader;
+import io.fluxkeeper.client.call.RecipeWrites;
+import io.fluxkeeper.client.call.RootPath;
+import io.fluxkeeper.client.call.RootPrefixer;
 import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.past.UndoForecast;

@@ -1,8 +1,9 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.call.RootPath;
 import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.past.RevertWriter;
-import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;

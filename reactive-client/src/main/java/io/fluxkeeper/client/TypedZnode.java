@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.support.Conflicts;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.client.support.PlainValues;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.client.support.UnknownFields;
@@ -77,7 +78,7 @@ public final class TypedZnode<T> {
     /** Replaces the value, or creates the znode and its parents. */
     public Mono<Stat> put(T value) {
         return Mono.fromSupplier(() -> write(value))
-                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments)
+                .onErrorMap(IllegalArgumentException.class, ErrorResponses::badArguments)
                 .flatMap(znode::put);
     }
 

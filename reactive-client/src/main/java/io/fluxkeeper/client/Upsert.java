@@ -1,8 +1,9 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.client.recipe.support.Fallback;
+import io.fluxkeeper.client.call.EnsembleFeatures;
+import io.fluxkeeper.client.call.RecipeWrites;
 import io.fluxkeeper.client.session.ClientSession;
-import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Condition;
@@ -79,9 +80,9 @@ final class Upsert {
         boolean eligible = recipe == null
                 && !SYSTEM.contains(path)
                 && path.value().length() <= RecipeOperation.PATH_CHARACTERS_MAX;
-        Fallback fallback = Fallback.of(client);
-        return Mono.defer(() -> eligible && !fallback.isNeeded()
-                        ? session.inOrder(path, () -> accepted.operation, asOperation(accepted, fallback, older))
+        EnsembleFeatures features = client.attachment(EnsembleFeatures.class, EnsembleFeatures::new);
+        return Mono.defer(() -> eligible && !features.operations().isMissing()
+                        ? session.inOrder(path, () -> accepted.operation, asOperation(accepted, features, older))
                         : session.inOrder(
                                 path,
                                 () -> (recipe == null || recipe.expectsOneWrite())
@@ -91,7 +92,7 @@ final class Upsert {
                 .onErrorMap(RefusedException.class, Upsert::withoutBranch);
     }
 
-    private Mono<Stat> asOperation(Accepted accepted, Fallback fallback, Mono<Stat> older) {
+    private Mono<Stat> asOperation(Accepted accepted, EnsembleFeatures features, Mono<Stat> older) {
         return client.multi()
                 .addAll(List.of(new RecipeOperation.Put(path, NullableBytes.of(data))))
                 .run()
@@ -99,7 +100,7 @@ final class Upsert {
                     accepted.operation = true;
                     return outcome.stat(0);
                 })
-                .onErrorResume(fallback::isNeededAfter, rejected -> {
+                .onErrorResume(features::fallsBackAfter, rejected -> {
                     accepted.operation = false;
                     return older;
                 });

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Account;
@@ -173,7 +174,7 @@ public final class UserAccounts {
                         .filter(BadVersionException.class::isInstance)
                         .onRetryExhaustedThrow((retries, last) -> last.failure())))
                 // A change is invalid if, for example, the user would have too many tokens.
-                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments);
+                .onErrorMap(IllegalArgumentException.class, ErrorResponses::badArguments);
     }
 
     private static Mono<Void> validateName(String name) {
@@ -185,7 +186,7 @@ public final class UserAccounts {
             String problem = Users.validateName(name);
             return problem == null
                     ? Mono.empty()
-                    : Mono.error(FluxkeeperClient.badArguments(
+                    : Mono.error(ErrorResponses.badArguments(
                             new IllegalArgumentException(problem.replace("user name", of + " name"))));
         });
     }
@@ -201,6 +202,6 @@ public final class UserAccounts {
                     return PasswordHash.of(password, PasswordHash.ITERATIONS, salt);
                 })
                 .subscribeOn(Schedulers.boundedElastic())
-                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments);
+                .onErrorMap(IllegalArgumentException.class, ErrorResponses::badArguments);
     }
 }

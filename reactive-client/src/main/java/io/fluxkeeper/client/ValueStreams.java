@@ -1,6 +1,6 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.call.ReadableObservation;
 import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -61,7 +61,7 @@ record ValueStreams<T>(
     }
 
     private Flux<TreeEvent> observe(ObserveSpec spec) {
-        return RetryPolicy.observe(client, spec.includingData())
+        return ReadableObservation.of(spec.includingData(), client::observe, client.raw()::exists)
                 .retryWhen(Retry.indefinitely().filter(SubscriberStalledException.class::isInstance));
     }
 

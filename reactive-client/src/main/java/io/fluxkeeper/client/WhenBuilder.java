@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -63,7 +64,7 @@ public final class WhenBuilder {
     @Deprecated
     public Mono<ServerReply.Chosen> commit() {
         return validationError != null
-                ? Mono.error(FluxkeeperClient.badArguments(validationError))
+                ? Mono.error(ErrorResponses.badArguments(validationError))
                 : client.raw().when(conditions, then, otherwise);
     }
 

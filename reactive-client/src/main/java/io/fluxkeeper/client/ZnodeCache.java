@@ -1,6 +1,6 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -99,9 +99,9 @@ public final class ZnodeCache implements AutoCloseable {
                         loaded.set(true);
                     }
                 })
-                .retryWhen(RetryPolicy.of("the cache of " + path)
+                .retryWhen(Retries.of("the cache of " + path)
                         .filter(why -> loaded.get()
-                                && (RetryPolicy.isTransient(why) || why instanceof SubscriberStalledException)))
+                                && (Retries.isTransient(why) || why instanceof SubscriberStalledException)))
                 .doOnError(why -> LOG.warn("the cache of {} is no longer updated: {}", path, String.valueOf(why))));
     }
 

@@ -1,6 +1,8 @@
 package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.call.Values;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -266,7 +268,7 @@ public final class ZnodeHandle {
 
     private Mono<CreateSpec> encoded(Object value) {
         return Mono.fromSupplier(() -> CreateSpec.of(path.value()).data(Values.encode(client.codec(), value)))
-                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments);
+                .onErrorMap(IllegalArgumentException.class, ErrorResponses::badArguments);
     }
 
     /** Replaces the data. Fails with {@link NoNodeException} if the znode does not exist. */

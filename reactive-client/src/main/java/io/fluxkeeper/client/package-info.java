@@ -1,7 +1,7 @@
 /**
  * The public API of the reactive client. Start with {@link io.fluxkeeper.client.FluxkeeperClient}. Depends on the value
- * types in {@code core.protocol} and {@code core.znode}. The subpackages {@code session}, {@code connection} and
- * {@code watch} are internal.
+ * types in {@code core.protocol} and {@code core.znode}. The subpackages {@code call}, {@code session},
+ * {@code watch}, {@code connection} and {@code support} are internal.
  */
 @NullMarked
 package io.fluxkeeper.client;

@@ -16,6 +16,7 @@ import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.NameLookup;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.support.Shutdown;
@@ -414,9 +415,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         return shutdown;
     }
 
-    /** The state that recipes keep for this client. Thread-safe. */
-    public Map<Class<?>, Object> attachments() {
-        return attachments;
+    /** Returns this client's single instance of the type, which is created on first use. Thread-safe. */
+    public <T> T attachment(Class<T> type, Supplier<T> initial) {
+        return type.cast(attachments.computeIfAbsent(type, absent -> initial.get()));
     }
 
     public ClientOptions options() {

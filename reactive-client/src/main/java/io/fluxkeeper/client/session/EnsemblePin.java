@@ -3,6 +3,7 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;

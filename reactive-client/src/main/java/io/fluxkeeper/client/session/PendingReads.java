@@ -3,6 +3,7 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.Link;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;

@@ -6,6 +6,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ItemStream;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.StreamHandler;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;

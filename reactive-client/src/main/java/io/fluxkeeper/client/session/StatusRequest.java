@@ -12,6 +12,7 @@ import io.fluxkeeper.client.connection.Credential;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.support;
 
-import io.fluxkeeper.client.recipe.support.RandomSource;
 import java.time.Duration;
 import java.util.function.Predicate;
 import reactor.util.retry.Retry;

@@ -7,15 +7,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
-/** What a client has learned by trying a feature that older ensembles reject. Each feature has a subclass, as an attachment. Thread-safe. */
-public abstract class FeatureSupport {
+/** What a client has learned by trying one feature that older ensembles reject. Thread-safe. */
+public class FeatureSupport {
     /** How long the client assumes that an ensemble still lacks the feature. */
-    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
+    public static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
 
     private volatile boolean confirmed;
     private volatile @Nullable Long rejectedNanos;
-
-    protected FeatureSupport() {}
 
     /** Whether the failure may mean that the peer or the semantics version is too old for a request. */
     public static boolean isRejection(Throwable failure) {
@@ -35,7 +33,10 @@ public abstract class FeatureSupport {
     }
 
     public void confirm() {
-        confirmed = true;
+        if (!confirmed) {
+            rejectedNanos = null;
+            confirmed = true;
+        }
     }
 
     public void markMissing() {

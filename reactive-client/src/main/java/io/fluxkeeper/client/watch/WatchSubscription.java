@@ -7,7 +7,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ItemStream;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.StreamHandler;
-import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.RunningWork;
 import io.fluxkeeper.core.Zxid;

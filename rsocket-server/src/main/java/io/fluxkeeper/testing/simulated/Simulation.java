@@ -1,7 +1,7 @@
 package io.fluxkeeper.testing.simulated;
 
 import io.fluxkeeper.client.connection.SimulatedHost;
-import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.client.support.RandomSource;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
 import java.util.ArrayList;

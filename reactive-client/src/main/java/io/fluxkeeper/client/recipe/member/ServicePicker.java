@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.recipe.member;
 
-import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.RandomSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

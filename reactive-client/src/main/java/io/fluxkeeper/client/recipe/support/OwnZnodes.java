@@ -5,6 +5,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.support.RandomSource;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;

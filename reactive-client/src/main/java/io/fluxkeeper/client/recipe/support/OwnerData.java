@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.fluxkeeper.client.support.RandomSource;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodeData;
 import java.util.Objects;

@@ -2,16 +2,14 @@ package io.fluxkeeper.client.recipe.support;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
-import io.fluxkeeper.client.OutcomeUnknownException;
-import io.fluxkeeper.client.RefusedException;
-import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.call.ReadableObservation;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.support.Permissions;
+import io.fluxkeeper.client.support.RandomSource;
 import io.fluxkeeper.core.SessionId;
-import io.fluxkeeper.core.protocol.ErrorCode;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +27,6 @@ import reactor.util.retry.RetryBackoffSpec;
  */
 public final class RetryPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(RetryPolicy.class);
-    private static final Duration PAUSE_MIN = Duration.ofMillis(50);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
-
-    /** A warning is logged only after this many consecutive retries. */
-    private static final int QUIET_TRIES = 3;
 
     /**
      * The maximum number of session expiries during one step. The step is not retried after that, because the step
@@ -46,31 +39,14 @@ public final class RetryPolicy {
 
     private RetryPolicy() {}
 
-    /** Whether the failure is transient, so that a retry may succeed without any action by the caller. */
+    /** See {@link Retries#isTransient}. */
     public static boolean isTransient(Throwable failure) {
-        return failure instanceof RetryableException
-                || failure instanceof OutcomeUnknownException
-                || failure instanceof RefusedException refused
-                        && !Permissions.isDenied(refused)
-                        && refused.code() != ErrorCode.INVALID_ACL
-                        && refused.code() != ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
+        return Retries.isTransient(failure);
     }
 
-    /**
-     * Retries transient failures indefinitely, with exponential backoff.
-     *
-     * @param what describes the operation in the log
-     */
+    /** See {@link Retries#of}. */
     public static RetryBackoffSpec of(Object what) {
-        return RandomSource.backoff(Long.MAX_VALUE, PAUSE_MIN)
-                .maxBackoff(PAUSE_MAX)
-                .transientErrors(true)
-                .filter(RetryPolicy::isTransient)
-                .doBeforeRetry(again -> {
-                    if (again.totalRetriesInARow() == QUIET_TRIES) {
-                        LOG.warn("{} failed and will be retried: {}", what, String.valueOf(again.failure()));
-                    }
-                });
+        return Retries.of(what);
     }
 
     /**
@@ -109,8 +85,7 @@ public final class RetryPolicy {
      * with {@code NO_AUTH} if the client may not read the observed znode.
      */
     public static Flux<TreeEvent> observe(FluxkeeperClient client, ObserveSpec spec) {
-        return Flux.defer(() -> new ReadableObservation(client, spec).events())
-                .retryWhen(of("an observation of " + spec.path()));
+        return ReadableObservation.of(spec, client::observe, client.raw()::exists);
     }
 
     /**
@@ -118,7 +93,7 @@ public final class RetryPolicy {
      * cannot restart.
      */
     public static Retry untilPermitted(Object what) {
-        return RandomSource.backoff(Long.MAX_VALUE, PAUSE_MAX)
+        return RandomSource.backoff(Long.MAX_VALUE, Retries.PAUSE_MAX)
                 .maxBackoff(ReadableObservation.CHECK_INTERVAL)
                 .transientErrors(true)
                 .filter(Permissions::isDenied)

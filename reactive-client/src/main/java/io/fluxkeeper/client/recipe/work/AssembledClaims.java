@@ -7,7 +7,7 @@ import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.OwnerData;
-import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.client.support.RandomSource;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.layout.Avoidance;
 import io.fluxkeeper.core.layout.ElementName;

@@ -2,7 +2,7 @@ package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.recipe.queue.QueueFullException;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
-import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.client.support.RandomSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

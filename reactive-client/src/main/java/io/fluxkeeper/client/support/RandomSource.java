@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.support;
+package io.fluxkeeper.client.support;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -7,7 +7,7 @@ import reactor.core.Disposable;
 import reactor.util.retry.Retry;
 import reactor.util.retry.RetryBackoffSpec;
 
-/** The source of all randomness in recipes, so that a simulation can replay them from a seed. */
+/** The source of all randomness in recipes and retries, so that a simulation can replay them from a seed. */
 public final class RandomSource {
     private static final ThreadLocal<RandomGenerator> SEEDED = new ThreadLocal<>();
 

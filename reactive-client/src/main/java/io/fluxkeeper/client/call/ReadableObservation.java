@@ -1,11 +1,11 @@
-package io.fluxkeeper.client.recipe.support;
+package io.fluxkeeper.client.call;
 
-import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.protocol.EventType;
 import java.time.Duration;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -15,31 +15,38 @@ import reactor.core.publisher.Mono;
  * One subscription to an observation that fails if the observed znode is unreadable. The service shows an unreadable
  * znode as missing, so only a read can tell the two apart.
  */
-final class ReadableObservation {
+public final class ReadableObservation {
     /** How often a missing znode is read, because the creation of an unreadable znode causes no event. */
-    static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
     /** Without a prefetch, the peer could send only three events per round trip, and a busy writer would outrun them. */
     private static final int PREFETCH = 256;
 
-    private final FluxkeeperClient client;
     private final ObserveSpec spec;
+    private final Function<String, Mono<?>> exists;
     private volatile boolean visible;
     private volatile @Nullable Throwable denial;
 
-    ReadableObservation(FluxkeeperClient client, ObserveSpec spec) {
-        this.client = client;
+    private ReadableObservation(ObserveSpec spec, Function<String, Mono<?>> exists) {
         this.spec = spec;
+        this.exists = exists;
     }
 
-    Flux<TreeEvent> events() {
+    /** Observes with the two calls of one client, and restarts with a reset after a transient failure. */
+    public static Flux<TreeEvent> of(
+            ObserveSpec spec, Function<ObserveSpec, Flux<TreeEvent>> observe, Function<String, Mono<?>> exists) {
+        return Flux.defer(() -> new ReadableObservation(spec, exists).events(observe.apply(spec)))
+                .retryWhen(Retries.of("an observation of " + spec.path()));
+    }
+
+    private Flux<TreeEvent> events(Flux<TreeEvent> observation) {
         // takeUntilOther would forward an error without cancelling the observation.
         Flux<Void> denied = Mono.delay(CHECK_INTERVAL)
                 .flatMap(due -> check())
                 .repeat()
                 .doOnError(failure -> denial = failure)
                 .onErrorComplete();
-        return client.observe(spec)
+        return observation
                 .concatMap(this::checked, PREFETCH)
                 .takeUntilOther(denied)
                 .concatWith(Mono.defer(() -> Mono.justOrEmpty(denial).flatMap(Mono::error)));
@@ -64,8 +71,7 @@ final class ReadableObservation {
     private Mono<Void> check() {
         return visible
                 ? Mono.empty()
-                : client.raw()
-                        .exists(spec.path().value())
+                : exists.apply(spec.path().value())
                         .then()
                         .onErrorComplete(failure -> !Permissions.isDenied(failure));
     }

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.session;
+package io.fluxkeeper.client.support;
 
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.BadVersionException;
@@ -35,6 +35,11 @@ public final class ErrorResponses {
             case SESSION_OVER -> new SessionExpiredException(null);
             case OUTCOME_UNKNOWN -> new OutcomeUnknownException(cxid, refused.message(), null);
         };
+    }
+
+    /** The error for arguments that the client rejects without asking the service. */
+    public static BadRequestException badArguments(IllegalArgumentException invalid) {
+        return new BadRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(invalid.getMessage()), invalid);
     }
 
     private static RefusedException decided(ServerReply.Refused refused) {

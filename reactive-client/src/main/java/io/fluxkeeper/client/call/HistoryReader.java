@@ -1,8 +1,12 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
+import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.ZnodeHistory;
 import io.fluxkeeper.client.session.ClientSession;
-import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.client.session.StaleReads;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -19,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Assembles a znode's history, or one past value, from the pages of {@code znode.history}. */
-record HistoryReader(ClientSession session, ZnodePath path) {
+public record HistoryReader(ClientSession session, ZnodePath path) {
     /**
      * A read at a caller-supplied zxid is linearizable, which makes the peer catch up first. The zxid may come from
      * another peer, and a lagging peer would reject it as being in the future.
@@ -31,7 +35,7 @@ record HistoryReader(ClientSession session, ZnodePath path) {
      *
      * @throws IllegalArgumentException if the limit is out of range
      */
-    Mono<ZnodeHistory> list(@Nullable Zxid at, int limit, Freshness freshness) {
+    public Mono<ZnodeHistory> list(@Nullable Zxid at, int limit, Freshness freshness) {
         if (limit < 1 || limit > ClientRequest.GetHistory.LIMIT_MAX) {
             throw new IllegalArgumentException(
                     "a history limit must be 1 to " + ClientRequest.GetHistory.LIMIT_MAX + ", not " + limit);
@@ -46,7 +50,7 @@ record HistoryReader(ClientSession session, ZnodePath path) {
                         all.keptFrom()));
     }
 
-    Mono<ServerReply.Data> valueAt(Zxid at) {
+    public Mono<ServerReply.Data> valueAt(Zxid at) {
         return Mono.defer(() -> {
             AtomicInteger read = new AtomicInteger();
             return part(at, 0, FOR_GIVEN_ZXID)

@@ -1,7 +1,8 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;

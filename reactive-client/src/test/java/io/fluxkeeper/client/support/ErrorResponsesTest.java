@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.session;
+package io.fluxkeeper.client.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

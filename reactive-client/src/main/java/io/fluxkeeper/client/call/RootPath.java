@@ -1,6 +1,10 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
-import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.ListingEndedException;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.PastEntry;
@@ -18,10 +22,10 @@ import reactor.core.publisher.Mono;
  * paths in responses back. Sessions and connections use only absolute paths. Without a root, paths pass through
  * unchanged.
  */
-record RootPath(ZnodePath top) {
-    static final RootPath NONE = new RootPath(ZnodePath.ROOT);
+public record RootPath(ZnodePath top) {
+    public static final RootPath NONE = new RootPath(ZnodePath.ROOT);
 
-    boolean isNone() {
+    public boolean isNone() {
         return top.isRoot();
     }
 
@@ -30,16 +34,16 @@ record RootPath(ZnodePath top) {
      *
      * @throws IllegalArgumentException if the path is invalid
      */
-    ZnodePath resolve(String path) {
+    public ZnodePath resolve(String path) {
         return resolve(ZnodePath.of(path));
     }
 
-    ZnodePath resolve(ZnodePath path) {
+    public ZnodePath resolve(ZnodePath path) {
         return top.resolve(path);
     }
 
     /** Converts an absolute path at or below the root to a client path. */
-    ZnodePath relative(ZnodePath path) {
+    public ZnodePath relative(ZnodePath path) {
         return isNone() ? path : ZnodePath.of(relative(path.value()));
     }
 
@@ -54,7 +58,7 @@ record RootPath(ZnodePath top) {
                 : call.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
     }
 
-    <T> Flux<T> relative(Flux<T> stream) {
+    public <T> Flux<T> relative(Flux<T> stream) {
         return isNone()
                 ? stream
                 : stream.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
@@ -107,7 +111,7 @@ record RootPath(ZnodePath top) {
      * Converts the error's path field to a client path. The message keeps the absolute path, because operators search
      * for that path.
      */
-    FluxkeeperException relativeError(RefusedException failure) {
+    public FluxkeeperException relativeError(RefusedException failure) {
         ServerReply.Refused original = failure.refused();
         ServerReply.Refused refused = new ServerReply.Refused(
                 original.zxid(),
@@ -135,19 +139,19 @@ record RootPath(ZnodePath top) {
      * Turns invalid arguments into an error signal and makes the paths in the response relative to the client's root.
      * Every call that takes a path must pass through here exactly once.
      */
-    <T> Mono<T> checked(Supplier<Mono<T>> call) {
+    public <T> Mono<T> checked(Supplier<Mono<T>> call) {
         try {
             return relative(call.get());
         } catch (IllegalArgumentException invalid) {
-            return Mono.error(FluxkeeperClient.badArguments(invalid));
+            return Mono.error(ErrorResponses.badArguments(invalid));
         }
     }
 
-    <T> Flux<T> checkedFlux(Supplier<Flux<T>> stream) {
+    public <T> Flux<T> checkedFlux(Supplier<Flux<T>> stream) {
         try {
             return relative(stream.get());
         } catch (IllegalArgumentException invalid) {
-            return Flux.error(FluxkeeperClient.badArguments(invalid));
+            return Flux.error(ErrorResponses.badArguments(invalid));
         }
     }
 }

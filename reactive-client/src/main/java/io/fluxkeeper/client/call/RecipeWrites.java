@@ -1,4 +1,4 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.support.FeatureSupport;
@@ -17,26 +17,24 @@ import reactor.core.publisher.Mono;
  * Makes the znodes that a recipe creates with ordinary writes inherit their ACL. The service copies the ACL, because a client may
  * not see its digests. If the ensemble is too old for that, the write is repeated without the option, in its original order.
  */
-final class RecipeWrites {
-    private static final class Support extends FeatureSupport {}
-
+public final class RecipeWrites {
     private final ZnodePath recipe;
     private final ClientSession session;
-    private final Support support;
+    private final FeatureSupport support;
 
     /** @param recipe the absolute path of the recipe */
-    RecipeWrites(FluxkeeperClient client, ClientSession session, ZnodePath recipe) {
+    public RecipeWrites(ClientSession session, ZnodePath recipe) {
         this.recipe = recipe;
         this.session = session;
-        this.support = client.attachment(Support.class, Support::new);
+        this.support = session.attachment(EnsembleFeatures.class, EnsembleFeatures::new).inheritedAcls();
     }
 
-    boolean contains(ZnodePath path) {
+    public boolean contains(ZnodePath path) {
         return recipe.contains(path);
     }
 
     /** Sends operations with absolute paths. Creates outside the recipe, and those with an ACL, stay as they are. */
-    <T> Mono<T> send(List<Operation> operations, Function<List<Operation>, Mono<T>> write) {
+    public <T> Mono<T> send(List<Operation> operations, Function<List<Operation>, Mono<T>> write) {
         List<Operation> inheriting = new ArrayList<>(operations);
         inheriting.replaceAll(this::inheriting);
         if (inheriting.equals(operations)) {
@@ -58,7 +56,7 @@ final class RecipeWrites {
         });
     }
 
-    boolean expectsOneWrite() {
+    public boolean expectsOneWrite() {
         return support.isConfirmed();
     }
 

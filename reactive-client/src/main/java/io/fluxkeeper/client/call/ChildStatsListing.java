@@ -1,5 +1,7 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
+import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -11,13 +13,13 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Lists children with their stats and data, requesting each page once the previous one has been consumed. */
-final class ChildStatsListing {
+public final class ChildStatsListing {
     private final ClientSession session;
     private final ChildrenSpec spec;
     private final boolean data;
 
     /** @throws IllegalArgumentException if the spec requests a point-in-time listing, which supports only names */
-    ChildStatsListing(ClientSession session, ChildrenSpec spec, boolean data) {
+    public ChildStatsListing(ClientSession session, ChildrenSpec spec, boolean data) {
         if (spec.pinned()) {
             throw new IllegalArgumentException("a point-in-time listing (asOfOneMoment) returns only child names, not"
                     + " stats or data; use childNames()");
@@ -27,11 +29,11 @@ final class ChildStatsListing {
         this.data = data;
     }
 
-    Flux<ListedChild> all() {
+    public Flux<ListedChild> all() {
         return first().expand(this::next).concatMapIterable(Listed::children, 1);
     }
 
-    Mono<Listed> first() {
+    public Mono<Listed> first() {
         return page(spec.after(), spec.freshness());
     }
 

@@ -1,5 +1,8 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
+import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
@@ -10,22 +13,22 @@ import java.util.List;
 import java.util.Objects;
 
 /** Prefixes the paths in a caller's specs, operations and conditions with the client's {@link RootPath}. */
-final class RootPrefixer {
+public final class RootPrefixer {
     private static final Operations OPERATIONS = new Operations();
     private static final Conditions CONDITIONS = new Conditions();
 
     private RootPrefixer() {}
 
-    static ChildrenSpec spec(RootPath root, ChildrenSpec spec) {
+    public static ChildrenSpec spec(RootPath root, ChildrenSpec spec) {
         return new ChildrenSpec(
                 root.resolve(spec.path()), spec.after(), spec.pageSize(), spec.pinned(), spec.freshness());
     }
 
-    static ObserveSpec spec(RootPath root, ObserveSpec spec) {
+    public static ObserveSpec spec(RootPath root, ObserveSpec spec) {
         return new ObserveSpec(root.resolve(spec.path()), spec.depth(), spec.withData(), spec.endsAtExact());
     }
 
-    static WatchSpec spec(RootPath root, WatchSpec spec) {
+    public static WatchSpec spec(RootPath root, WatchSpec spec) {
         return new WatchSpec(
                 root.resolve(spec.path()),
                 spec.scope(),
@@ -41,7 +44,7 @@ final class RootPrefixer {
      * Prefixes the path of a create with the root. The path is concatenated as a string, because the path of a
      * sequential create may end with {@code /}, which {@link ZnodePath} does not allow.
      */
-    static Operation.Create create(RootPath root, Operation.Create create) {
+    public static Operation.Create create(RootPath root, Operation.Create create) {
         return root.isNone()
                 ? create
                 : new Operation.Create(
@@ -53,7 +56,7 @@ final class RootPrefixer {
                         create.options());
     }
 
-    static List<Operation> operations(RootPath root, List<Operation> operations) {
+    public static List<Operation> operations(RootPath root, List<Operation> operations) {
         return root.isNone()
                 ? List.copyOf(operations)
                 : operations.stream()
@@ -61,7 +64,7 @@ final class RootPrefixer {
                         .toList();
     }
 
-    static List<Condition> conditions(RootPath root, List<Condition> conditions) {
+    public static List<Condition> conditions(RootPath root, List<Condition> conditions) {
         return root.isNone()
                 ? conditions
                 : conditions.stream()
@@ -69,7 +72,7 @@ final class RootPrefixer {
                         .toList();
     }
 
-    static List<ReadOperation> reads(RootPath root, List<ReadOperation> reads) {
+    public static List<ReadOperation> reads(RootPath root, List<ReadOperation> reads) {
         return root.isNone()
                 ? reads
                 : reads.stream()

@@ -1,5 +1,9 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
+import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.ListingEndedException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -12,7 +16,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Lists children for one subscriber, requesting each page once the previous one has been consumed. */
-final class ChildrenListing {
+public final class ChildrenListing {
     private final ClientSession session;
     private final ChildrenSpec spec;
 
@@ -27,7 +31,7 @@ final class ChildrenListing {
         this.spec = spec;
     }
 
-    static Flux<ChildNames> pages(ClientSession session, ChildrenSpec spec) {
+    public static Flux<ChildNames> pages(ClientSession session, ChildrenSpec spec) {
         return Flux.defer(() -> {
             ChildrenListing listing = new ChildrenListing(session, spec);
             Flux<ChildNames> pages = listing.first().expand(listing::next).doOnCancel(listing::unpin);

@@ -1,5 +1,7 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
+import io.fluxkeeper.client.Codec;
+import io.fluxkeeper.client.Znode;
 import io.fluxkeeper.client.support.PlainValues;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -10,11 +12,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between znode data and bytes, text or typed values. */
-final class Values {
+public final class Values {
     private Values() {}
 
     /** Returns null for a znode whose data is null. */
-    static byte @Nullable [] encode(Codec codec, Object value) {
+    public static byte @Nullable [] encode(Codec codec, Object value) {
         if (value instanceof byte[] bytes) {
             return bytes;
         }
@@ -44,7 +46,7 @@ final class Values {
     }
 
     @SuppressWarnings("unchecked") // each cast follows a check of the type
-    static <T> T decode(TypedCodec<T> codec, WithData source) {
+    public static <T> T decode(TypedCodec<T> codec, WithData source) {
         if (codec.type().equals(String.class)) {
             return (T) source.text();
         }

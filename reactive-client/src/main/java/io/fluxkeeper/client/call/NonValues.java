@@ -1,5 +1,6 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;

@@ -1,5 +1,7 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.ValueChangedException;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StaleReads;
 import io.fluxkeeper.core.Zxid;
@@ -15,7 +17,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Reads a large value in chunks, requesting each chunk once the previous one has been consumed. */
-final class ChunkedRead {
+public final class ChunkedRead {
     /**
      * The maximum size of one chunk of a large value. Chunks are kept small so that they do not delay other responses
      * on the connection.
@@ -40,14 +42,14 @@ final class ChunkedRead {
         this.bytesMax = bytesMax;
     }
 
-    static Flux<Data> of(ClientSession session, ZnodePath path, int bytesMax, Freshness freshness) {
+    public static Flux<Data> of(ClientSession session, ZnodePath path, int bytesMax, Freshness freshness) {
         return Flux.defer(() -> {
             ChunkedRead parts = new ChunkedRead(session, path, bytesMax);
             return parts.part(null, freshness).expand(part -> parts.next(part, StaleReads.afterFirstPart(freshness)));
         });
     }
 
-    static Mono<Data> whole(ClientSession session, ZnodePath path, Freshness freshness) {
+    public static Mono<Data> whole(ClientSession session, ZnodePath path, Freshness freshness) {
         return of(session, path, PART_BYTES, freshness)
                 .collectList()
                 .map(ChunkedRead::joined)

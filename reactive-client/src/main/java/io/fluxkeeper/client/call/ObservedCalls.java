@@ -1,4 +1,4 @@
-package io.fluxkeeper.client;
+package io.fluxkeeper.client.call;
 
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.core.protocol.Routes;
@@ -17,7 +17,7 @@ import reactor.util.context.ContextView;
  * the client then sends to the peer. This is the only class that needs Micrometer, and it is loaded only when
  * observations are enabled.
  */
-final class ObservedCalls implements CallObserver {
+public final class ObservedCalls implements CallObserver {
     /**
      * The observation name. It differs from the name of the server's request timer, because one registry may hold both.
      */
@@ -31,7 +31,7 @@ final class ObservedCalls implements CallObserver {
 
     private final ObservationRegistry registry;
 
-    ObservedCalls(ObservationRegistry registry) {
+    public ObservedCalls(ObservationRegistry registry) {
         this.registry = registry;
     }
 
