@@ -24,9 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
+import reactor.util.retry.Retry;
 
 /** Tests the session lifecycle: opening, failover between peers, lease, expiry and closing. */
 class SessionIT {
@@ -50,6 +53,35 @@ class SessionIT {
         assertThat(server.dataMimeType()).isEqualTo("application/cbor");
         open.reply(opened(zxid(1), 0, 10));
         assertThat(get(connecting).sessionStates().blockFirst()).isEqualTo(new SessionState.Connected());
+    }
+
+    @Test
+    void earlyAndLateSubscribersLearnWhyTheClientTerminated() {
+        FluxkeeperClient client = scene.connect();
+        Mono<Void> termination = client.recipeHost().termination();
+        CompletableFuture<Void> early = termination.toFuture();
+        AtomicBoolean retrying = new AtomicBoolean(true);
+        CompletableFuture<Void> retried = termination
+                .retryWhen(Retry.indefinitely().filter(failure -> retrying.get()))
+                .toFuture();
+        server.stop();
+        assertThat(early).isNotDone();
+
+        try {
+            other.expect(OpenSession.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
+            get(client.closing().toFuture()); // the retries must not keep the client from terminating
+        } finally {
+            retrying.set(false);
+        }
+
+        for (CompletableFuture<Void> each : List.of(early, retried, termination.toFuture())) {
+            await().until(each::isDone);
+            assertThatThrownBy(each::join)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            SessionExpiredException.class,
+                            expired -> assertThat(expired.session()).isEqualTo(ClientFixture.SESSION));
+        }
     }
 
     @Test

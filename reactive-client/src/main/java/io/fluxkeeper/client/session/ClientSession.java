@@ -102,12 +102,19 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
     private final SessionStates states;
     private final StaleReads staleReads;
+    private final SessionCloser closer;
 
     /** Whether this object is not a client of its own, but the read-only connection of {@link StaleReads}. */
     private final boolean readOnly;
 
     private final SessionEvents events = new SessionEvents();
+
+    /** Completes when the client terminates, before its pending calls fail. */
+    private final Sinks.Empty<Void> ending = Sinks.empty();
+
+    /** Completes after the pending calls have failed. */
     private final Sinks.Empty<Void> closed = Sinks.empty();
+
     private final Shutdown shutdown = new Shutdown(this::effectiveTimeout, this::closeSession, closed.asMono());
     private final Disposable.Swap watchdog = Disposables.swap();
 
@@ -124,13 +131,12 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
      */
     private Zxid seenOnConnection = Zxid.ZERO;
 
-    private final Disposable.Composite closeTimers = Disposables.composite();
     /** The {@link ClientCall#order} of the latest call. */
     private long lastOrder;
 
     private @Nullable Opening opening;
     private boolean closing;
-    private boolean terminated;
+    private volatile boolean terminated;
 
     /** The fatal error that makes the client unusable, or null. */
     private @Nullable ClientClosedException broken;
@@ -158,6 +164,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
             writes.forEach(action);
         });
         this.heartbeats = new Heartbeats(this);
+        this.closer = new SessionCloser(this, options, () -> end(new SessionState.Closed()));
         this.lagProbe = new PeerLagProbe(this);
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
@@ -413,6 +420,13 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
     @Override
     public Shutdown shutdown() {
         return shutdown;
+    }
+
+    @Override
+    public <T> Mono<T> termination() {
+        // A late subscriber goes through the loop. Otherwise retry() would spin on its thread, or in the middle of end().
+        return Mono.defer(() -> terminated ? Mono.<Void>create(late -> loop.execute(late::success)) : ending.asMono())
+                .then(Mono.error(this::terminationError));
     }
 
     /** Returns this client's single instance of the type, which is created on first use. Thread-safe. */
@@ -753,31 +767,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         heartbeats.endLease();
         if (session == null || opening != null) {
             end(new SessionState.Closed());
-            return;
+        } else {
+            closer.start(writes, ++lastOrder, timeout());
         }
-        Duration closeWait = options.requestTimeout().isZero() ? options.sessionTimeout() : options.requestTimeout();
-        // If the close request gets no response in time, terminate the client and let the session expire.
-        closeTimers.add(loop.after(closeWait, () -> end(new SessionState.Closed())));
-        abandonIfUnreachable(writes.isEmpty() ? options.connectTimeout() : timeout());
-        WritePipeline.Write<ServerReply.SessionClosed> close =
-                writes.new Write<>(Routes.SESSION_CLOSE, null, ClientRequest.CloseSession::new, new Closing());
-        close.order = ++lastOrder;
-        close.request(1);
-        close.accepted();
-    }
-
-    /**
-     * Terminates a closing client if it has no connection after the given wait, so that an outage does not delay the
-     * application's shutdown. The session then expires on its own.
-     */
-    private void abandonIfUnreachable(Duration wait) {
-        closeTimers.add(loop.after(wait, () -> {
-            if (link == null) {
-                end(new SessionState.Closed());
-            } else {
-                abandonIfUnreachable(options.connectTimeout());
-            }
-        }));
     }
 
     /** Terminates the client and fails all pending calls. */
@@ -793,6 +785,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         states.complete();
         events.lost(last instanceof SessionState.Expired ? SessionEvent.Reason.EXPIRED : SessionEvent.Reason.CLOSED);
         events.complete();
+        ending.tryEmitEmpty();
         Link left = link;
         link = null;
         attacher.stop();
@@ -802,7 +795,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
         staleReads.close();
         deadlines.end();
         watchdog.dispose();
-        closeTimers.dispose();
+        closer.stop();
         writes.failAll(this::terminationError);
         reads.failAll(this::terminationError);
         List.copyOf(recipeStreams).forEach(stream -> stream.end(terminationError()));
@@ -948,29 +941,6 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
                 cancelTimeout();
                 beginClose();
             });
-        }
-    }
-
-    /** Waits for the close-session write, whatever its outcome. */
-    private final class Closing implements CoreSubscriber<ServerReply.SessionClosed> {
-        @Override
-        public void onSubscribe(org.reactivestreams.Subscription subscription) {
-            // beginClose() has already signalled demand
-        }
-
-        @Override
-        public void onNext(ServerReply.SessionClosed reply) {
-            end(new SessionState.Closed());
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            end(new SessionState.Closed());
-        }
-
-        @Override
-        public void onComplete() {
-            // Nothing to do: onNext has already ended the session.
         }
     }
 }

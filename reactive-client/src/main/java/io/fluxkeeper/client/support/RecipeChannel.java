@@ -21,6 +21,9 @@ public interface RecipeChannel {
         RecipeChannel newChannel(SessionId session, Listener listener);
 
         Shutdown shutdown();
+
+        /** Fails when the client has terminated, with the error that its calls get from then on. Never emits or completes. */
+        <T> Mono<T> termination();
     }
 
     /** Called on the client's event loop. */

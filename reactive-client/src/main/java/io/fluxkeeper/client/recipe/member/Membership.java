@@ -1,7 +1,6 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.BadRequestException;
-import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
@@ -9,7 +8,6 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
-import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.support.Arguments;
@@ -146,15 +144,8 @@ public final class Membership implements AutoCloseable {
                     session = opened.session();
                     return maintain(client.inSession(opened.session()), opened.session());
                 })
-                .then(client.sessionStates().last())
-                .subscribe(this::clientTerminated, this::failed));
-    }
-
-    private void clientTerminated(SessionState last) {
-        failed(
-                last instanceof SessionState.Closed
-                        ? new ClientClosedException()
-                        : new SessionExpiredException(session));
+                .mergeWith(client.recipeHost().termination())
+                .subscribe(null, this::failed));
     }
 
     private void failed(Throwable why) {

@@ -1,16 +1,14 @@
 package io.fluxkeeper.client.recipe.partition;
 
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
-import io.fluxkeeper.client.SessionExpiredException;
-import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.Shutdown;
-import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.BitSet;
 import java.util.List;
@@ -63,7 +61,6 @@ final class PartitionWorkerRunner {
     private @Nullable LeaseTimer currentLeaseTimer;
     private Disposable laterGain = Disposables.disposed();
     private Disposable clock = Disposables.disposed();
-    private @Nullable SessionId lastSession;
 
     /** Whether the session lease is still valid by the local clock, so that the assignment can be trusted. */
     private boolean leaseValid;
@@ -97,11 +94,11 @@ final class PartitionWorkerRunner {
             }
         })));
         following.add(client.sessionEvents()
-                .doOnNext(event -> executor.execute(() -> onSessionEvent(event)))
-                .then(client.sessionStates().last())
+                .mergeWith(client.recipeHost().<SessionEvent>termination().onErrorComplete(ClientClosedException.class))
                 .subscribe(
-                        last -> executor.execute(() -> onClientTerminated(last)),
-                        failure -> executor.execute(() -> finish(failure))));
+                        event -> executor.execute(() -> onSessionEvent(event)),
+                        failure -> executor.execute(() -> finish(failure)),
+                        () -> executor.execute(() -> finish(null))));
         following.add(Flux.from(worker.drain())
                 .take(1)
                 .subscribe(
@@ -130,7 +127,6 @@ final class PartitionWorkerRunner {
         if (finished) {
             return;
         }
-        lastSession = event.session();
         if (event instanceof SessionEvent.Opened) {
             enter(client.inSession(event.session()), event);
         }
@@ -294,10 +290,6 @@ final class PartitionWorkerRunner {
         if (draining && holdings.isEmpty() && active.isDrained()) {
             finish(null);
         }
-    }
-
-    private void onClientTerminated(SessionState last) {
-        finish(last instanceof SessionState.Expired ? new SessionExpiredException(lastSession) : null);
     }
 
     private void finish(@Nullable Throwable failure) {

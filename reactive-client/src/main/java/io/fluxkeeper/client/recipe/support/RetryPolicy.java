@@ -73,9 +73,7 @@ public final class RetryPolicy {
                     .retryWhen(Retry.max(EXPIRIES_MAX - 1)
                             .filter(SessionExpiredException.class::isInstance)
                             .onRetryExhaustedThrow((spec, last) -> last.failure()))
-                    // The client has terminated and will open no new session. Any call now fails with the reason for
-                    // the termination, so make a call to obtain that error.
-                    .switchIfEmpty(client.at("/").stat().then(Mono.empty()))
+                    .switchIfEmpty(client.recipeHost().termination())
                     .flatMap(Mono::justOrEmpty);
         });
     }
