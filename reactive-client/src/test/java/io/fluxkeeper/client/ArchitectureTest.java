@@ -38,8 +38,9 @@ class ArchitectureTest {
      * package. That package spans several layers, because its public types are released. Its other classes are the facade.
      */
     private enum Layer {
-        VALUES("support FluxkeeperException ChildrenSpec Codec CreateSpec Freshness ObserveSpec Outcome PeerStatus Quota"
-                + " SessionEvent SessionState TreeEvent WatchSpec Znode ZnodeAcl ZnodeHistory"),
+        VALUES(
+                "support FluxkeeperException ChildrenSpec Codec CreateSpec Freshness ObserveSpec Outcome PeerStatus Quota"
+                        + " SessionEvent SessionState TreeEvent WatchSpec Znode ZnodeAcl ZnodeHistory"),
         CONNECTION("connection"),
         WATCHES("watch"),
         SESSION("session ClientOptions"),
@@ -120,13 +121,18 @@ class ArchitectureTest {
 
     private static Layer layerOf(JavaClass type) {
         // The first name after the client's package: a subpackage, or a top-level class.
-        String name = type.getBaseComponentType().getName().substring(CLIENT.length() + 1).split("[.$]", 2)[0];
+        String name = type.getBaseComponentType()
+                .getName()
+                .substring(CLIENT.length() + 1)
+                .split("[.$]", 2)[0];
         String listed = name.endsWith("Exception") ? "FluxkeeperException" : name;
         return Stream.of(Layer.values())
                 .filter(layer -> List.of(layer.members.split(" ")).contains(listed))
                 .findFirst()
                 .orElseGet(() -> {
-                    assertThat(type.getPackageName()).as("a package without a layer").isEqualTo(CLIENT);
+                    assertThat(type.getPackageName())
+                            .as("a package without a layer")
+                            .isEqualTo(CLIENT);
                     return Layer.FACADE;
                 });
     }
@@ -158,7 +164,10 @@ class ArchitectureTest {
     static final ArchRule sessionsAndWatchesAreFreeOfTheTransport = noClasses()
             .that()
             .resideInAnyPackage(
-                    "io.fluxkeeper.client", "io.fluxkeeper.client.call..", "io.fluxkeeper.client.session..", "io.fluxkeeper.client.watch..")
+                    "io.fluxkeeper.client",
+                    "io.fluxkeeper.client.call..",
+                    "io.fluxkeeper.client.session..",
+                    "io.fluxkeeper.client.watch..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.rsocket..", "io.netty..", "reactor.netty.."));
 }

@@ -71,8 +71,6 @@ public final class ReadableObservation {
     private Mono<Void> check() {
         return visible
                 ? Mono.empty()
-                : exists.apply(spec.path().value())
-                        .then()
-                        .onErrorComplete(failure -> !Permissions.isDenied(failure));
+                : exists.apply(spec.path().value()).then().onErrorComplete(failure -> !Permissions.isDenied(failure));
     }
 }

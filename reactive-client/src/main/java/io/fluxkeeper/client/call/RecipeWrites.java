@@ -26,7 +26,8 @@ public final class RecipeWrites {
     public RecipeWrites(ClientSession session, ZnodePath recipe) {
         this.recipe = recipe;
         this.session = session;
-        this.support = session.attachment(EnsembleFeatures.class, EnsembleFeatures::new).inheritedAcls();
+        this.support = session.attachment(EnsembleFeatures.class, EnsembleFeatures::new)
+                .inheritedAcls();
     }
 
     public boolean contains(ZnodePath path) {

@@ -424,7 +424,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener, 
 
     @Override
     public <T> Mono<T> termination() {
-        // A late subscriber goes through the loop. Otherwise retry() would spin on its thread, or in the middle of end().
+        // A late subscriber goes through the loop. Otherwise retry() would spin on its thread, or in the middle of
+        // end().
         return Mono.defer(() -> terminated ? Mono.<Void>create(late -> loop.execute(late::success)) : ending.asMono())
                 .then(Mono.error(this::terminationError));
     }
