@@ -20,6 +20,7 @@ public final class EnsembleFeatures {
 
     private final FeatureSupport operations = new FeatureSupport();
     private final FeatureSupport inheritedAcls = new FeatureSupport();
+    private final FeatureSupport tryLocks = new FeatureSupport();
 
     /** When each kind of rejection was last logged. */
     private final Map<ErrorCode, Long> warnedNanos = new ConcurrentHashMap<>();
@@ -27,6 +28,11 @@ public final class EnsembleFeatures {
     /** The operations of recipes, and {@code put}. */
     public FeatureSupport operations() {
         return operations;
+    }
+
+    /** Lock requests that the service rejects instead of queueing them. */
+    public FeatureSupport tryLocks() {
+        return tryLocks;
     }
 
     /** The options with which a new znode inherits its ACL. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
 /** What a client has learned by trying one feature that older ensembles reject. Thread-safe. */
-public class FeatureSupport {
+public final class FeatureSupport {
     /** How long the client assumes that an ensemble still lacks the feature. */
     public static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
 

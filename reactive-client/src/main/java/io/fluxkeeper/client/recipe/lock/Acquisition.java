@@ -132,11 +132,11 @@ final class Acquisition implements Subscription {
             contend(session);
             return;
         }
-        // Any call on a terminated client fails with the reason for the termination.
-        Mono<SessionEvent.Opened> terminated =
-                Mono.defer(() -> client.raw().exists("/").then(Mono.empty()));
         await(
-                client.sessionEvents().ofType(SessionEvent.Opened.class).next().switchIfEmpty(terminated),
+                client.sessionEvents()
+                        .ofType(SessionEvent.Opened.class)
+                        .next()
+                        .switchIfEmpty(client.recipeHost().termination()),
                 opened -> contend(opened.session()),
                 this::fail);
     }

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.call.EnsembleFeatures;
 import io.fluxkeeper.client.support.FeatureSupport;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.SessionId;
@@ -18,14 +19,14 @@ import reactor.core.publisher.Mono;
  * Keeps rejected try-locks out of the wait queue, where they would cause the rejection of the next callers indefinitely. The
  * service does that from semantics version 8 on. On an older ensemble, a caller joins the queue only after it has seen the lock free.
  */
-final class TryLocks extends FeatureSupport {
+final class TryLocks {
     /** The number of children that the check reads. Contenders beyond them are found by joining the queue. */
     private static final int CHILDREN_MAX = 1_000;
 
     private TryLocks() {}
 
-    static TryLocks of(FluxkeeperClient client) {
-        return client.attachment(TryLocks.class, TryLocks::new);
+    static FeatureSupport of(FluxkeeperClient client) {
+        return client.attachment(EnsembleFeatures.class, EnsembleFeatures::new).tryLocks();
     }
 
     /** Emits whether a new contender would have to wait. */
