@@ -117,8 +117,8 @@ public final class WorkScope {
     /** Like {@link #run(Supplier, Mono)}, for a recipe that chooses what a shutdown does. */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, Mono<Void> stop, AtShutdown atShutdown) {
         Flux<T> monitored = OverrunDetector.monitor(description, work);
-        Mono<Void> settled = Mono.defer(() ->
-                holds.get() == STOPPED ? Mono.empty() : Mono.firstWithSignal(stopped(), lease.awaitExpiry()));
+        Mono<Void> settled = Mono.defer(
+                () -> holds.get() == STOPPED ? Mono.empty() : Mono.firstWithSignal(stopped(), lease.awaitExpiry()));
         return new Flux<>() {
             @Override
             public void subscribe(CoreSubscriber<? super T> actual) {

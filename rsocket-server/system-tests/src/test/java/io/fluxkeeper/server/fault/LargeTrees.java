@@ -117,7 +117,9 @@ class LargeTrees {
                     .until(() ->
                             awaitServing(third).znodes() == awaitServing(leader).znodes());
             printFootprint(third);
-            assertThat(start).as("CPU time to read the tree, against that to write it").isLessThan(restore);
+            assertThat(start)
+                    .as("CPU time to read the tree, against that to write it")
+                    .isLessThan(restore);
         }
     }
 

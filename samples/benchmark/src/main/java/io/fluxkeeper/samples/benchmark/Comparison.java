@@ -184,7 +184,8 @@ final class Comparison {
             Map<String, Double> rates = new LinkedHashMap<>();
             for (int service : takingPart(stage, competitors)) {
                 List<Double> medians = launches.stream()
-                        .map(launch -> Objects.requireNonNull(launch.get(service).stages().get(stage)))
+                        .map(launch -> Objects.requireNonNull(
+                                launch.get(service).stages().get(stage)))
                         .map(measured -> Statistics.median(measured.rates()))
                         .toList();
                 rates.put(competitors.get(service).name(), Statistics.median(medians));

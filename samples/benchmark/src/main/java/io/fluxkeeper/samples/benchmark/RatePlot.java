@@ -38,10 +38,15 @@ final class RatePlot {
                 double width = BAR_WIDTH * rate.getValue() / greatest;
                 svg.add(
                         "<rect x=\"%d\" y=\"%d\" width=\"%.0f\" height=\"%d\" fill=\"%s\"/>",
-                        MARGIN + NAMES_WIDTH, y + 2, width, LINE_HEIGHT - 4, Svg.color(services.indexOf(rate.getKey())));
+                        MARGIN + NAMES_WIDTH,
+                        y + 2,
+                        width,
+                        LINE_HEIGHT - 4,
+                        Svg.color(services.indexOf(rate.getKey())));
                 y += LINE_HEIGHT;
                 svg.text(MARGIN + NAMES_WIDTH - 6, y - 5, "end", "black", rate.getKey());
-                String figures = String.format(Locale.ROOT, "%,.0f/s (%.1f×)", rate.getValue(), rate.getValue() / baseline);
+                String figures =
+                        String.format(Locale.ROOT, "%,.0f/s (%.1f×)", rate.getValue(), rate.getValue() / baseline);
                 svg.text(MARGIN + NAMES_WIDTH + width + 6, y - 5, "start", "black", figures);
             }
             y += LINE_HEIGHT;

@@ -23,7 +23,7 @@ class BenchmarkTest {
     @CsvSource(delimiter = '|', textBlock = """
             --plan all.plan | --plan requires --against
             --workload get --plot rates.svg | --plot requires --against
-            --workload get --against tls --plot absent/rates.svg | --plot must name a file in an existing directory
+            --workload get --against tls --plot absent/rates.svg | --plot must name a file in an existing directory, not absent/rates.svg
             --plan absent --against tls | --plan: cannot read absent
             --keys 5 | Missing required option: '--workload=NAME'
             --workload get --connections 0 | --connections must be at least 1, not 0

@@ -69,7 +69,8 @@ class ComparisonTest {
         rates.put("A <build>", 4_000.0);
 
         assertThat(RatePlot.svg(List.of(new RatePlot.Group("get", rates))))
-                .containsSubsequence("width=\"100\"", ">1,000/s (1.0×)<", "width=\"400\"", "A &lt;build>", ">4,000/s (4.0×)<");
+                .containsSubsequence(
+                        "width=\"100\"", ">1,000/s (1.0×)<", "width=\"400\"", "A &lt;build>", ">4,000/s (4.0×)<");
     }
 
     @Test
