@@ -110,8 +110,7 @@ final class DamageWithoutQuorum {
                 () -> peers.stream()
                         .allMatch(
                                 peer -> peer.applied().equals(simulation.model().last())
-                                        && peer.checkpointIfQuiet()
-                                        && !peer.transfers().store().isRewriting()));
+                                        && peer.checkpointIfQuiet()));
     }
 
     private static List<String> blocksOf(SimulatedPeer peer, StateTable table) {

@@ -209,7 +209,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return unsynced.isEmpty()
                 && mailbox.isEmpty()
                 && view().lastLogged().equals(applied())
-                && transfers().checkpoint().equals(applied());
+                && transfers().checkpoint().equals(applied())
+                && !transfers().store().isRewriting(); // as after a purge, which closes the file
     }
 
     boolean isPaused() {

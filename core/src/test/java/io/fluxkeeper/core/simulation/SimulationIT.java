@@ -122,6 +122,7 @@ class SimulationIT {
         "multi-paxos, 15500204",
         "multi-paxos, 28000227",
         "multi-paxos, 40000036",
+        "multi-paxos, 40000038",
         "multi-paxos, 40000324",
         "multi-paxos, 40000485",
         "multi-paxos, 40000977",
