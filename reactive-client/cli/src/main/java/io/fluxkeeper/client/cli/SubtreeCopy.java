@@ -289,7 +289,7 @@ final class SubtreeCopy {
             throw new NoNodeException(ServerReply.Refused.at(
                     snapshotZxid, ErrorCode.NO_NODE, plan.from.value(), plan.from + " does not exist"));
         }
-        if (incomplete || !copyAtomically()) {
+        if (incomplete || !copyAtomically(plan.replace)) {
             flush();
         }
         targetService.awaitEnd(counters.raiseAll().thenReturn(true));
@@ -305,9 +305,9 @@ final class SubtreeCopy {
      * @return false if the copy or the old destination is too large for that transaction, or the ensemble cannot delete
      *     subtrees
      */
-    private boolean copyAtomically() throws InterruptedException {
+    private boolean copyAtomically(boolean deleteFirst) throws InterruptedException {
         List<Operation> all = new ArrayList<>(withAcls());
-        if (plan.replace) {
+        if (deleteFirst) {
             all.add(0, new Operation.DeleteSubtree(plan.to, true));
         }
         targetService.begin();
@@ -316,8 +316,13 @@ final class SubtreeCopy {
             return true;
         } catch (NotEmptyException tooMany) {
             return false;
+        } catch (NoNodeException missing) {
+            if (deleteFirst) {
+                return copyAtomically(false); // there is nothing to replace
+            }
+            throw missing;
         } catch (BadRequestException refused) {
-            if (SplitWrites.isTooLarge(refused) && all.size() > 1 || plan.replace && Failures.isUnsupported(refused)) {
+            if (SplitWrites.isTooLarge(refused) && all.size() > 1 || deleteFirst && Failures.isUnsupported(refused)) {
                 return false;
             }
             throw refused;

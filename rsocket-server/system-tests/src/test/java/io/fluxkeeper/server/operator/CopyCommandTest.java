@@ -103,6 +103,18 @@ class CopyCommandTest {
     }
 
     @Test
+    void replacingADestinationThatDoesNotExistCreatesIt() {
+        FluxkeeperClient client = HERE.client();
+        client.raw().create("/original", new byte[] {1}).block(SOON);
+        client.raw().create("/original/child", new byte[] {2}).block(SOON);
+
+        assertThat(here.run("cp", "-R", "--replace", "/original", "/fresh").out()).isEqualTo("2 znodes copied\n");
+        assertThat(tree(client, "/fresh")).isEqualTo(tree(client, "/original"));
+        assertThat(here.run("cp", "-R", "--replace", "/original", "/absent/fresh").err())
+                .contains("NO_NODE: /absent/fresh has no parent");
+    }
+
+    @Test
     void targetInsideTheSourceIsRejected() {
         FluxkeeperClient client = HERE.client();
         client.raw().create("/in", null).block(SOON);
