@@ -65,19 +65,19 @@ final class ScopedWork<T> extends Operators.DeferredSubscription implements Core
 
     private void onStop(@Nullable Throwable failure) {
         boolean first = decide(failure);
-        cancelWork();
-        if (first) {
-            stopped.subscribe(stoppedSignal);
+        try {
+            cancelWork();
+        } finally {
+            if (first) {
+                stopped.subscribe(stoppedSignal);
+            }
         }
     }
 
     private void onWorkEnd(@Nullable Throwable failure) {
-        if (workEnded.getAndSet(true)) {
-            return;
-        }
         // Dropping the hold can let a shutdown close the session, which must not turn a result into a lost lease.
-        boolean first = decide(failure);
-        dropHold();
+        boolean first = !workEnded.getAndSet(true) && decide(failure);
+        dropHold(); // also after a cancellation, which may have thrown a fatal error
         if (first) {
             stopped.subscribe(stoppedSignal);
         }

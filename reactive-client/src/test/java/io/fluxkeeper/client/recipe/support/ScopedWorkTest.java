@@ -1,12 +1,16 @@
 package io.fluxkeeper.client.recipe.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.test.publisher.TestPublisher;
 import reactor.test.subscriber.TestSubscriber;
 import reactor.util.context.Context;
@@ -23,6 +27,14 @@ class ScopedWorkTest {
     private void start() {
         scoped.open(stop.mono());
         scoped.run(work.flux(), hold);
+    }
+
+    private void startWorkWhoseCancellationThrows() {
+        Flux<String> broken = work.flux().doOnCancel(() -> {
+            throw new NoClassDefFoundError("a class that only the cleanup needs");
+        });
+        scoped.open(stop.mono());
+        scoped.run(broken, hold);
     }
 
     private void letTheWorkStop() {
@@ -99,6 +111,57 @@ class ScopedWorkTest {
         assertThat(held[0]).isTrue();
         assertThat(hold.isDisposed()).isTrue();
         stop.assertCancelled();
+    }
+
+    @Test
+    void workWhoseCancellationThrowsKeepsTheHoldUntilItEnds() {
+        startWorkWhoseCancellationThrows();
+        assertThatThrownBy(subscriber::cancel).isInstanceOf(NoClassDefFoundError.class);
+        assertThat(hold.isDisposed()).isFalse();
+        work.complete();
+        assertThat(hold.isDisposed()).isTrue();
+    }
+
+    @Test
+    void aFailureIsSignalledAlthoughTheCancellationThrows() {
+        startWorkWhoseCancellationThrows();
+        assertThatThrownBy(() -> stop.error(new IllegalStateException("lost")))
+                .isInstanceOf(NoClassDefFoundError.class);
+        stopped.complete();
+        assertThat(subscriber.expectTerminalError()).hasMessage("lost");
+    }
+
+    @Test
+    void cancelledWorkThatGoesOnGivesNoResult() {
+        TestPublisher<String> late = TestPublisher.createNoncompliant(TestPublisher.Violation.DEFER_CANCELLATION);
+        scoped.open(stop.mono());
+        scoped.run(late.flux(), hold);
+        scoped.cancelWork();
+        late.emit("too late");
+        stop.error(new IllegalStateException("lost"));
+        letTheWorkStop();
+        assertThat(subscriber.getReceivedOnNext()).isEmpty();
+        assertThat(subscriber.expectTerminalError()).hasMessage("lost");
+    }
+
+    @Test
+    void theOutcomeWaitsUntilTheSubscriberHasHandledAValue() {
+        List<String> signals = new ArrayList<>();
+        Flux.<String>from(actual -> {
+                    ScopedWork<String> stopsAtOnce =
+                            new ScopedWork<>(Operators.toCoreSubscriber(actual), Context.empty(), Mono.empty());
+                    stopsAtOnce.open(stop.mono());
+                    stopsAtOnce.run(work.flux(), hold);
+                })
+                .subscribe(
+                        value -> {
+                            stop.complete();
+                            signals.add(value);
+                        },
+                        failure -> signals.add("failed"),
+                        () -> signals.add("completed"));
+        work.next("value");
+        assertThat(signals).containsExactly("value", "completed");
     }
 
     @Test
