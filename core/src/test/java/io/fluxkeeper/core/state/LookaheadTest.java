@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,18 @@ class LookaheadTest {
         announced.state.lookAhead(List.of(entry(create("/announced"))));
 
         applyToBoth(List.of(entry(create("/applied"))));
+    }
+
+    @Test
+    void anEntryWhoseValueMayBecomeABlobIsNotDecodedEarly() {
+        byte[] large = entry(set("/a", "x".repeat(BlobRef.LENGTH_MIN), 0));
+        byte[] small = entry(set("/a", "small", 1));
+        Lookahead lookahead = new Lookahead();
+
+        lookahead.read(List.of(large, small), plain.state.tree());
+
+        assertThat(lookahead.take(large)).isNull();
+        assertThat(lookahead.take(small)).isNotNull();
     }
 
     @Test
