@@ -108,10 +108,28 @@ class CopyCommandTest {
         client.raw().create("/original", new byte[] {1}).block(SOON);
         client.raw().create("/original/child", new byte[] {2}).block(SOON);
 
-        assertThat(here.run("cp", "-R", "--replace", "/original", "/fresh").out()).isEqualTo("2 znodes copied\n");
+        assertThat(here.run("cp", "-R", "--replace", "/original", "/fresh").out())
+                .isEqualTo("2 znodes copied\n");
         assertThat(tree(client, "/fresh")).isEqualTo(tree(client, "/original"));
-        assertThat(here.run("cp", "-R", "--replace", "/original", "/absent/fresh").err())
+        assertThat(here.run("cp", "-R", "--replace", "/original", "/absent/fresh")
+                        .err())
                 .contains("NO_NODE: /absent/fresh has no parent");
+    }
+
+    @Test
+    void replacingADestinationThatDoesNotExistCopiesAclsOnRequest() {
+        FluxkeeperClient client = HERE.client();
+        List<Acl> local = List.of(new Acl(Acl.ALL, new Identity("ip", "127.0.0.1")));
+        client.raw().create("/guarded", null).block(SOON);
+        client.raw()
+                .create("/guarded/child", null, CreateMode.PERSISTENT, local)
+                .block(SOON);
+
+        Run run = here.run("cp", "-R", "--replace", "--acl", "/guarded", "/guarded-copy");
+
+        assertThat(run.out()).isEqualTo("2 znodes copied\n");
+        assertThat(client.raw().acl("/guarded-copy").block(SOON).acl()).isNull();
+        assertThat(client.raw().acl("/guarded-copy/child").block(SOON).acl()).isEqualTo(local);
     }
 
     @Test
