@@ -24,8 +24,8 @@ import reactor.core.scheduler.Schedulers;
  * Carries sequence counters to a copy, so that new sequential znodes there sort after the copied ones and do not collide
  * with them. Creating a child advances a counter, so the counters are raised after the znodes are written.
  *
- * <p>Only the counter of a znode that is part of the copy is advanced by creating and deleting children. Any other parent
- * gets one attempt to set its counter, because a name alone is no reason for thousands of writes. Not thread-safe.
+ * <p>If a counter cannot be set, it is advanced by creating and deleting children. A name alone justifies those writes only for a
+ * copied directory whose source states no counter, as in the exports of 0.4.0. Not thread-safe.
  */
 final class SequenceCounters {
     /** The leading zero tells a sequence number from a timestamp. */
@@ -91,7 +91,6 @@ final class SequenceCounters {
         if (counter > 0) {
             Counter own = pending.computeIfAbsent(path, any -> new Counter());
             own.stated = Math.max(own.stated, counter);
-            own.isCopied = true;
         }
         Matcher name = NUMBERED.matcher(path.value());
         if (name.find()) {
@@ -132,10 +131,10 @@ final class SequenceCounters {
 
     /** Completes empty, or emits a message for the user. */
     private Mono<String> restore(ZnodePath path, Counter counter) {
-        int stepsMax = counter.isCopied ? ADVANCE_MAX : 0;
+        int guessedStepsMax = counter.isCopied && counter.stated == 0 ? ADVANCE_MAX : 0;
         Mono<String> stated = counter.stated == 0
                 ? Mono.empty()
-                : raise(path, counter.stated, stepsMax).map(why -> {
+                : raise(path, counter.stated, ADVANCE_MAX).map(why -> {
                     if (counter.inUse) {
                         failed = true;
                     }
@@ -144,7 +143,7 @@ final class SequenceCounters {
                 });
         return counter.guessed <= counter.stated
                 ? stated
-                : stated.switchIfEmpty(raise(path, counter.guessed, stepsMax)
+                : stated.switchIfEmpty(raise(path, counter.guessed, guessedStepsMax)
                         .map(why -> "warning: if the children of " + path
                                 + " are sequential, their names will repeat, because its counter was not raised: "
                                 + why));

@@ -212,6 +212,17 @@ class ExportCommandTest {
     }
 
     @Test
+    void aNumberBeyondTheStatedCounterCostsOneWriteWithoutAdmin() {
+        CommandLines.Run run = shell.withInput("""
+        {"path":"/stated","acl":"world:anyone:cdrw","sequence":1}
+        {"path":"/stated/0000004711"}
+        """, "import", "-");
+
+        assertThat(run.code()).isZero();
+        assertThat(shell.run("stat", "--json", "/stated").out()).contains("\"cversion\":1,");
+    }
+
+    @Test
     void aNumberedNameRaisesItsParentsCounterWithAdmin() {
         shell.withInput("{\"path\":\"/single/item-0000000007\"}", "import", "-");
 
