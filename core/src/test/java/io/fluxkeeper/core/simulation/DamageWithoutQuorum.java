@@ -109,8 +109,7 @@ final class DamageWithoutQuorum {
                 "a checkpoint",
                 () -> peers.stream()
                         .allMatch(
-                                peer -> peer.applied().equals(simulation.model().last())
-                                        && peer.checkpointIfQuiet()));
+                                peer -> peer.applied().equals(simulation.model().last()) && peer.checkpointIfQuiet()));
     }
 
     private static List<String> blocksOf(SimulatedPeer peer, StateTable table) {
