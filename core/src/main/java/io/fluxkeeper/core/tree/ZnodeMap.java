@@ -23,6 +23,7 @@ final class ZnodeMap {
     private final Map<String, byte[]> largeValues = new HashMap<>();
     private final ZnodeRecord records = new ZnodeRecord(acls, largeValues);
     private final EntryCache cache;
+    private final ListingCache listings;
 
     /** The cached entries whose packed record is out of date. */
     private final Set<ZnodeEntry> stale = new LinkedHashSet<>();
@@ -31,7 +32,13 @@ final class ZnodeMap {
     private @Nullable String lastAbsent;
 
     ZnodeMap(LongSupplier cacheBytes) {
-        cache = new EntryCache(cacheBytes, this::writeBack);
+        this(cacheBytes, 0);
+    }
+
+    /** @param listingBytes how much of {@code cacheBytes} the cached listings may take */
+    ZnodeMap(LongSupplier cacheBytes, long listingBytes) {
+        listings = new ListingCache(listingBytes);
+        cache = new EntryCache(() -> cacheBytes.getAsLong() - listings.bytes(), this::writeBack);
     }
 
     int size() {
@@ -44,7 +51,11 @@ final class ZnodeMap {
     }
 
     long cacheBytes() {
-        return cache.bytes();
+        return cache.bytes() + listings.bytes();
+    }
+
+    ListingCache listings() {
+        return listings;
     }
 
     boolean hasAcl(@Nullable List<Acl> acl) {
@@ -112,6 +123,7 @@ final class ZnodeMap {
         Invariant.check(pages.put(PathKeys.of(path), records.pack(entry)), "cannot add %s: it already exists", path);
         updateLargeValue(path, null, znode);
         lastAbsent = null;
+        listings.childChanged(path);
         return entry;
     }
 
@@ -147,6 +159,7 @@ final class ZnodeMap {
         Invariant.check(pages.remove(PathKeys.of(entry.path)), "cannot remove %s: it is not in the tree", entry.path);
         clearStale(entry);
         cache.remove(entry);
+        listings.childChanged(entry.path);
         acls.release(entry.aclId);
         updateLargeValue(entry.path, entry.znode, null);
     }

@@ -108,7 +108,8 @@ public final class ZnodeTree {
     private ZnodeTree(LongUnaryOperator cacheBytes, ShapeCheck restored, @Nullable NavigableSet<String> excerptPaths) {
         this.restored = restored;
         this.excerptPaths = excerptPaths;
-        znodes = new ZnodeMap(() -> cacheBytes.applyAsLong(heapBytes()));
+        long cacheBytesMin = cacheBytes.applyAsLong(Long.MAX_VALUE);
+        znodes = new ZnodeMap(() -> cacheBytes.applyAsLong(heapBytes()), cacheBytesMin / 2);
         scans = new TreeScans(znodes);
         quotas = new Quotas(scans);
     }
@@ -122,7 +123,7 @@ public final class ZnodeTree {
         return withBuiltIns(MemoryBudgets.ofThisJvm()::treeCache);
     }
 
-    /** @param cacheBytes computes the budget for unpacked znodes from the size of the tree */
+    /** @param cacheBytes computes the budget for unpacked znodes and cached listings from the size of the tree */
     static ZnodeTree withBuiltIns(LongUnaryOperator cacheBytes) {
         ZnodeTree tree = new ZnodeTree(cacheBytes);
         tree.restore(ROOT, Znode.builtIn(1), 0);
@@ -162,7 +163,7 @@ public final class ZnodeTree {
         return excerptPaths != null;
     }
 
-    /** The heap that the unpacked znodes take, in addition to {@link #heapBytes}. */
+    /** The heap that the unpacked znodes and cached listings take, in addition to {@link #heapBytes}. */
     public long cacheBytes() {
         return znodes.cacheBytes();
     }
@@ -457,6 +458,11 @@ public final class ZnodeTree {
     public Listing children(String path, @Nullable String after, int limit, int bytesMax) {
         ZnodeEntry parent =
                 Invariant.present(znodes.get(path), "cannot list the children of %s: it does not exist", path);
+        ListingCache.Request request = new ListingCache.Request(after, limit, bytesMax);
+        Listing cached = znodes.listings().get(path, request);
+        if (cached != null) {
+            return cached;
+        }
         ChildCursor names = scans.childNames(path, after);
         // Siblings often have names of the same length, and then this is the exact size.
         long expected = names.hasNext()
@@ -471,7 +477,9 @@ public final class ZnodeTree {
             }
             names.copyNext(listed);
         }
-        return new Listing(new EncodedStrings(listed, count), names.hasNext());
+        EncodedStrings encoded = new EncodedStrings(listed, count);
+        znodes.listings().offer(path, request, encoded, names.hasNext());
+        return new Listing(encoded, names.hasNext());
     }
 
     /**

@@ -39,6 +39,11 @@ public final class EncodedStrings extends AbstractList<String> implements Random
         return byteCount;
     }
 
+    /** The heap of the arrays, including the index that {@link #get} builds. */
+    public long heapBytesMax() {
+        return bytes.length + (long) Integer.BYTES * size;
+    }
+
     /** The sum of {@link String#length} over all strings. */
     public long characters() {
         return characters;

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.fluxkeeper.core.Zxid;
@@ -290,7 +291,8 @@ public final class ApiCodec implements MessageCodec {
                         CBORMapper.builder(CBORFactory.builder()
                                 .streamReadConstraints(constraints)
                                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                                .build()),
+                                .build())
+                        .addModule(new SimpleModule().addSerializer(new CborNames())),
                         format);
     }
 

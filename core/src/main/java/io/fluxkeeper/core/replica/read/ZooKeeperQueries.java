@@ -30,11 +30,11 @@ public final class ZooKeeperQueries {
     static final int COUNTED_MAX = 10_000;
 
     /**
-     * The maximum size of a child listing that is built in memory. A larger listing is streamed from a {@code
-     * SubtreeSnapshot}. A streamed listing is always too large to use the part of the response budget that is reserved
-     * for small responses.
+     * The maximum size of a child listing that is built in memory, which is what ZooKeeper's client accepts by default.
+     * A larger listing is streamed from a {@code SubtreeSnapshot}. A streamed listing is always too large to use the
+     * part of the response budget that is reserved for small responses.
      */
-    public static final int LISTED_BYTES_MAX = ResponseBudget.CONNECTION_BYTES_MAX;
+    public static final int LISTED_BYTES_MAX = 1 << 20;
 
     private ZooKeeperQueries() {}
 
