@@ -60,6 +60,8 @@ class LauncherScriptIT {
             FLUXKEEPER_SERVER_OPTS | -XX:InitialHeapSize=64m -Xmx512m       | InitialHeapSize=67108864
             FLUXKEEPER_SERVER_OPTS | -Xms1g -Xmx2g -XX:MaxNewSize=512m      | MaxNewSize=536870912
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:InitialTenuringThreshold=5  | InitialTenuringThreshold=5
+            FLUXKEEPER_SERVER_OPTS | -Xmx1g                                 | MinHeapFreeRatio=70
+            FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:MaxHeapFreeRatio=50         | MaxHeapFreeRatio=50
             FLUXKEEPER_SERVER_OPTS | -Xmx256m                               | InitialHeapSize=201326592
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:MetaspaceSize=32m           | MetaspaceSize=33554432
             JAVA_TOOL_OPTIONS      | -XX:-UseTransparentHugePages           | -UseTransparentHugePages
