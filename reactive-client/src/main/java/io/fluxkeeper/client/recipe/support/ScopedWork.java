@@ -4,6 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -17,6 +19,8 @@ import reactor.util.context.Context;
  * every job and every lock would pay for. Thread-safe.
  */
 final class ScopedWork<T> extends Operators.DeferredSubscription implements CoreSubscriber<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(ScopedWork.class);
+
     private final CoreSubscriber<T> actual;
     private final Context context;
     private final Context workContext;
@@ -143,7 +147,12 @@ final class ScopedWork<T> extends Operators.DeferredSubscription implements Core
     public void cancel() {
         decide(null);
         stoppedSignal.cancel();
-        cancelWork();
+        try {
+            cancelWork();
+        } catch (Error fatal) {
+            // Reactor's usingWhen would skip the release if this method threw.
+            LOG.error("cancelling the work failed; its lock, partition or claim is kept until the work ends", fatal);
+        }
     }
 
     private final class EndSubscriber extends Operators.DeferredSubscription implements CoreSubscriber<Void> {

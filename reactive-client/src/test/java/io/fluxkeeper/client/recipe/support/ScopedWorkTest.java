@@ -116,7 +116,7 @@ class ScopedWorkTest {
     @Test
     void workWhoseCancellationThrowsKeepsTheHoldUntilItEnds() {
         startWorkWhoseCancellationThrows();
-        assertThatThrownBy(subscriber::cancel).isInstanceOf(NoClassDefFoundError.class);
+        subscriber.cancel();
         assertThat(hold.isDisposed()).isFalse();
         work.complete();
         assertThat(hold.isDisposed()).isTrue();

@@ -3,6 +3,7 @@ package io.fluxkeeper.testing.simulated;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RecipeException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -101,6 +103,25 @@ class LockCleanupTest {
                     .hasMessageContaining("/locks/a")
                     .hasMessageContaining("wait for itself");
             assertThat(znodesBelowLocks(ensemble)).isZero();
+        });
+    }
+
+    @Test
+    void workWhoseCancellationThrowsKeepsTheLockOnlyUntilItEnds() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            Sinks.Empty<Void> end = Sinks.empty();
+            Mono<Void> work = end.asMono().doOnCancel(() -> {
+                throw new NoClassDefFoundError("Missing");
+            });
+            Disposable holder = LOCK.using(ensemble.client(), fence -> work).subscribe();
+            ensemble.runUntil(() -> end.currentSubscriberCount() == 1);
+
+            Throwable thrown = catchThrowable(holder::dispose);
+            assertThat(znodesBelowLocks(ensemble)).isEqualTo(2);
+
+            end.tryEmitEmpty();
+            assertThat(znodesBelowLocks(ensemble)).isZero();
+            assertThat(thrown).isNull();
         });
     }
 
