@@ -267,12 +267,26 @@ public final class RecipeChaos {
                 puts);
     }
 
+    /**
+     * One process loses its connection while its claims are in flight. During the trouble, a cancellation or a crash would soon
+     * release a claim that the process has missed. The other processes stay connected, because resuming could repair their streams.
+     */
     private void checkEveryWorkerIsBusy() {
-        ensemble.await(Flux.range(0, ALL_SLOTS + 1)
+        SimulatedProcess disconnected =
+                processes.get(NAMES.get(ensemble.random().nextInt(NAMES.size())));
+        disconnected.cutOff();
+        ensemble.await(Flux.range(0, ALL_SLOTS)
                 .concatMap(n -> queue.put(observer, "hanging " + n))
                 .then());
         ensemble.await(run("/hanging")
                 .submit(observer, IntStream.rangeClosed(0, ALL_SLOTS).boxed().toList()));
+        ensemble.await(pause(100));
+        disconnected.breakConnections();
+        disconnected.reconnect();
+        expect(NO_IDLE_WORKER, ALL_SLOTS * WHOLE, () -> owners.weightOn("hanging "));
+        // Any earlier, this element would fill the slot of a missed claim.
+        ensemble.await(queue.put(observer, "hanging beyond all slots"));
+        ensemble.runFor(ofSeconds(1));
         expect(NO_IDLE_WORKER, ALL_SLOTS * WHOLE, () -> owners.weightOn("hanging "));
         expect(NO_IDLE_WORKER, ALL_SLOTS * WHOLE, () -> owners.weightOn("late task "));
         expect(NO_IDLE_WORKER, PARTITIONS * WHOLE, () -> owners.weightOn("partition "));
