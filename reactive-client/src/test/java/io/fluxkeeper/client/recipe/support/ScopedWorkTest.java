@@ -93,6 +93,18 @@ class ScopedWorkTest {
         assertThat(subscriber.isTerminatedComplete()).isTrue();
     }
 
+    /** Cancelling the stop signal cannot recall a signal that another thread is already delivering. */
+    @Test
+    void aResultStandsIfTheStopSignalArrivesDespiteItsCancellation() {
+        TestPublisher<Void> late = TestPublisher.createNoncompliant(TestPublisher.Violation.DEFER_CANCELLATION);
+        scoped.open(Mono.fromDirect(late));
+        scoped.run(work.flux(), hold);
+        work.emit("result");
+        late.error(new IllegalStateException("lost"));
+        letTheWorkStop();
+        assertThat(subscriber.isTerminatedComplete()).isTrue();
+    }
+
     @Test
     void workIsCancelledWithoutDemandIfTheStopSignalCameFirst() {
         scoped.open(Mono.empty());
