@@ -80,7 +80,7 @@ final class Upsert {
         boolean eligible = recipe == null
                 && !SYSTEM.contains(path)
                 && path.value().length() <= RecipeOperation.PATH_CHARACTERS_MAX;
-        EnsembleFeatures features = client.attachment(EnsembleFeatures.class, EnsembleFeatures::new);
+        EnsembleFeatures features = EnsembleFeatures.of(session);
         return Mono.defer(() -> eligible && !features.operations().isMissing()
                         ? session.inOrder(path, () -> accepted.operation, asOperation(accepted, features, older))
                         : session.inOrder(

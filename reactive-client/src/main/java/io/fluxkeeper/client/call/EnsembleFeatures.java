@@ -1,15 +1,14 @@
 package io.fluxkeeper.client.call;
 
 import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.support.FeatureSupport;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.scheduler.Schedulers;
 
 /** A client's record of the features that its ensemble has accepted or rejected. It is an attachment of the client. Thread-safe. */
 public final class EnsembleFeatures {
@@ -24,6 +23,10 @@ public final class EnsembleFeatures {
 
     /** When each kind of rejection was last logged. */
     private final Map<ErrorCode, Long> warnedNanos = new ConcurrentHashMap<>();
+
+    public static EnsembleFeatures of(ClientSession session) {
+        return session.attachment(EnsembleFeatures.class, EnsembleFeatures::new);
+    }
 
     /** The operations of recipes, and {@code put}. */
     public FeatureSupport operations() {
@@ -51,18 +54,15 @@ public final class EnsembleFeatures {
         if (rejected.code() != ErrorCode.BAD_ARGUMENTS) {
             operations.markMissing();
         }
+        long now = FeatureSupport.now();
         Long warned = warnedNanos.get(rejected.code());
-        if (warned == null || now() - warned >= WARNING_INTERVAL.toNanos()) {
-            warnedNanos.put(rejected.code(), now());
+        if (warned == null || now - warned >= WARNING_INTERVAL.toNanos()) {
+            warnedNanos.put(rejected.code(), now);
             LOG.warn(
                     "a recipe falls back to ordinary writes, which are slower and do not enforce a queue's capacity strictly,"
                             + " because the service rejected its operation: {}",
                     rejected.getMessage());
         }
         return true;
-    }
-
-    private static long now() {
-        return Schedulers.parallel().now(TimeUnit.NANOSECONDS);
     }
 }

@@ -26,8 +26,7 @@ public final class RecipeWrites {
     public RecipeWrites(ClientSession session, ZnodePath recipe) {
         this.recipe = recipe;
         this.session = session;
-        this.support = session.attachment(EnsembleFeatures.class, EnsembleFeatures::new)
-                .inheritedAcls();
+        this.support = EnsembleFeatures.of(session).inheritedAcls();
     }
 
     public boolean contains(ZnodePath path) {

@@ -44,7 +44,8 @@ public final class FeatureSupport {
         rejectedNanos = now();
     }
 
-    private static long now() {
+    /** The time in nanoseconds, on the clock that a simulation replaces. */
+    public static long now() {
         return Schedulers.parallel().now(TimeUnit.NANOSECONDS);
     }
 }

@@ -40,7 +40,7 @@ public final class Counter {
         Mono<Long> added = client.raw()
                 .multi(List.of(new RecipeOperation.Add(path, difference)))
                 .map(done -> ((OperationResult.Added) done.results().get(0)).value());
-        return Fallback.of(client).choose(added, () -> addByUpdate(client, difference));
+        return Fallback.choose(client, added, () -> addByUpdate(client, difference));
     }
 
     /** Decodes a {@code BigDecimal}, because decoding a {@code Long} would drop a fraction. */

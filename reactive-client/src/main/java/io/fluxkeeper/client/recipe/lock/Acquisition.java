@@ -3,10 +3,10 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.Handover;
 import io.fluxkeeper.client.support.RunningWork;
@@ -169,7 +169,7 @@ final class Acquisition implements Subscription {
     }
 
     private boolean isAssembled() {
-        return assembled || Fallback.of(client).isNeeded();
+        return assembled || Fallback.isNeeded(client);
     }
 
     private void enqueue(SessionId session, boolean noWait) {
@@ -262,10 +262,10 @@ final class Acquisition implements Subscription {
     private void retry(LockAttempt last, @Nullable Throwable failure) {
         if (failure == null || failure instanceof SessionExpiredException) {
             begin();
-        } else if (last instanceof ServiceLock && Fallback.of(client).isNeededAfter(failure)) {
+        } else if (last instanceof ServiceLock && Fallback.features(client).fallsBackAfter(failure)) {
             assembled = true;
             begin();
-        } else if (spec.isTryLock() || !RetryPolicy.isTransient(failure)) {
+        } else if (spec.isTryLock() || !Retries.isTransient(failure)) {
             fail(failure);
         } else {
             synchronized (this) {

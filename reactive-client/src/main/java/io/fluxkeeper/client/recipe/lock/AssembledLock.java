@@ -1,9 +1,9 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +59,7 @@ final class AssembledLock implements LockAttempt {
         Mono<Void> turns = Flux.fromIterable(queues)
                 .flatMap(queue -> queue.awaitTurn(busy), LockSpec.NODES_MAX)
                 .then()
-                .retryWhen(RetryPolicy.of("waiting for the lock on " + spec));
+                .retryWhen(Retries.of("waiting for the lock on " + spec));
         return Mono.firstWithSignal(turns, lease.failWhenSessionOver()).then(Mono.defer(() -> {
             nodes.notifyNextWaiter();
             listener.onGranted(nodes.taken(), nodes.paths());

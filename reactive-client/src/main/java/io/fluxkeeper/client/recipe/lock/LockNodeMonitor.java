@@ -4,8 +4,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OtherHistoryException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -62,8 +62,8 @@ final class LockNodeMonitor {
     private Mono<Void> awaitDeletion() {
         return Mono.defer(this::awaitPossibleDeletion)
                 .then(Mono.defer(this::allExist))
-                .retryWhen(RetryPolicy.of(
-                        "checking the lock nodes of " + node.part().path()))
+                .retryWhen(
+                        Retries.of("checking the lock nodes of " + node.part().path()))
                 .repeat()
                 .takeWhile(all -> all)
                 .then();

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.call.EnsembleFeatures;
+import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.support.FeatureSupport;
 import io.fluxkeeper.client.support.Permissions;
 import io.fluxkeeper.core.SessionId;
@@ -26,7 +26,7 @@ final class TryLocks {
     private TryLocks() {}
 
     static FeatureSupport of(FluxkeeperClient client) {
-        return client.attachment(EnsembleFeatures.class, EnsembleFeatures::new).tryLocks();
+        return Fallback.features(client).tryLocks();
     }
 
     /** Emits whether a new contender would have to wait. */

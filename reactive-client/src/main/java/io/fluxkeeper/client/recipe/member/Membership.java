@@ -10,10 +10,10 @@ import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.Arguments;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WriteBarrier;
 import io.fluxkeeper.client.support.Closing;
 import io.fluxkeeper.client.support.FatalErrors;
@@ -165,7 +165,7 @@ public final class Membership implements AutoCloseable {
                 .doOnSuccess(deleted -> owningSession = null)
                 .repeat()
                 .then()
-                .retryWhen(RetryPolicy.of("registering the group member " + path))
+                .retryWhen(Retries.of("registering the group member " + path))
                 .onErrorComplete(SessionExpiredException.class);
     }
 
@@ -283,7 +283,7 @@ public final class Membership implements AutoCloseable {
                 .flatMap(ours -> sessionClient.raw().delete(path.value()))
                 .then()
                 .onErrorComplete(NoNodeException.class)
-                .retryWhen(RetryPolicy.of("removing the member " + path))
+                .retryWhen(Retries.of("removing the member " + path))
 
                 // The znode ends with its session.
                 .onErrorComplete(OwnZnodes::isSessionOver);

@@ -5,8 +5,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -107,7 +107,7 @@ record GrantDirectory(FluxkeeperClient client, ZnodePath workers) {
                 .expand(this::sweepPage)
                 .then()
                 .onErrorComplete(NoNodeException.class)
-                .retryWhen(RetryPolicy.of("removing unused grants from " + path()));
+                .retryWhen(Retries.of("removing unused grants from " + path()));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
@@ -243,7 +244,7 @@ final class Grants {
     }
 
     private Disposable run(Mono<Void> write, Runnable onDone) {
-        return write.retryWhen(RetryPolicy.of("updating the grants of " + worker))
+        return write.retryWhen(Retries.of("updating the grants of " + worker))
                 .subscribe(
                         null,
                         failure -> executor.execute(() -> onFailure.accept(failure)),
@@ -266,7 +267,7 @@ final class Grants {
                                 () -> sink.success(inUse().max(Long::compare).orElse(null))))
                         .filterWhen(newest ->
                                 client.at(pathOf(newest).value()).exists().map(exists -> !exists))
-                        .retryWhen(RetryPolicy.of("checking the grants of " + worker)))
+                        .retryWhen(Retries.of("checking the grants of " + worker)))
                 .subscribe(
                         missing -> executor.execute(() -> {
                             if (inUse().anyMatch(missing::equals)) {

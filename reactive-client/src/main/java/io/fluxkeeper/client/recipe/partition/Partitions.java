@@ -7,6 +7,7 @@ import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.support.Children;
@@ -193,7 +194,7 @@ public final class Partitions {
         return failure instanceof ClientClosedException
                 || failure instanceof QuotaWait.NoRoomException
                 || failure instanceof BadRequestException
-                || failure instanceof RefusedException && !RetryPolicy.isTransient(failure);
+                || failure instanceof RefusedException && !Retries.isTransient(failure);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
@@ -123,7 +124,7 @@ final class Registration {
                 .onErrorComplete(NodeExistsException.class) // created by an attempt whose response was lost
                 .onErrorResume(NoNodeException.class, deleted -> createDirectory.then(Mono.error(deleted)))
                 .retryWhen(QuotaWait.of("registering the worker " + path))
-                .retryWhen(RetryPolicy.of("registering the worker " + path))
+                .retryWhen(Retries.of("registering the worker " + path))
                 .thenMany(RetryPolicy.observe(
                         session, ObserveSpec.znode(path.value()).includingData()))
                 .subscribe(
@@ -233,7 +234,7 @@ final class Registration {
 
     /** Retries a write that timed out or conflicted with the leader's write. */
     private void writeFailed(Throwable failure) {
-        if (!RetryPolicy.isTransient(failure)) {
+        if (!Retries.isTransient(failure)) {
             executor.execute(() -> onFailure.accept(failure));
             return;
         }
@@ -267,7 +268,7 @@ final class Registration {
                 .delete(path.value())
                 .then()
                 .onErrorComplete(NoNodeException.class)
-                .retryWhen(RetryPolicy.of("removing the worker " + path))
+                .retryWhen(Retries.of("removing the worker " + path))
                 .then(grantDirectory.sweep())
                 .doOnError(
                         RefusedException.class,

@@ -16,43 +16,35 @@ import reactor.core.publisher.Mono;
 public final class Fallback {
     private static final Logger LOG = LoggerFactory.getLogger(Fallback.class);
 
-    private final EnsembleFeatures features;
+    private Fallback() {}
 
-    private Fallback(EnsembleFeatures features) {
-        this.features = features;
-    }
-
-    public static Fallback of(FluxkeeperClient client) {
-        return new Fallback(client.attachment(EnsembleFeatures.class, EnsembleFeatures::new));
+    /** What the client has learned about its ensemble. */
+    public static EnsembleFeatures features(FluxkeeperClient client) {
+        return client.attachment(EnsembleFeatures.class, EnsembleFeatures::new);
     }
 
     /** Whether the ensemble has recently rejected an operation as unknown. */
-    public boolean isNeeded() {
-        return features.operations().isMissing();
-    }
-
-    /** Whether the step should be repeated with ordinary writes, which also accept paths and data that the operations reject. */
-    public boolean isNeededAfter(Throwable failure) {
-        return features.fallsBackAfter(failure);
+    public static boolean isNeeded(FluxkeeperClient client) {
+        return features(client).operations().isMissing();
     }
 
     /** Completes once the ensemble accepts the operations, by trying one that has no effect. */
-    public Mono<Void> awaitUpgrade(Mono<?> probe) {
+    public static Mono<Void> awaitUpgrade(FluxkeeperClient client, Mono<?> probe) {
         return Mono.delay(FeatureSupport.RECHECK_INTERVAL)
                 .then(probe.onErrorComplete())
                 .repeat()
                 .next()
                 .doOnNext(accepted -> {
-                    features.operations().confirm();
+                    features(client).operations().confirm();
                     LOG.info("the service now supports the operations of recipes; leaving the fallback");
                 })
                 .then();
     }
 
     /** Runs the operation, or else its replacement. */
-    public <T> Mono<T> choose(Mono<T> operation, Supplier<Mono<T>> replacement) {
-        return Mono.defer(() -> isNeeded()
+    public static <T> Mono<T> choose(FluxkeeperClient client, Mono<T> operation, Supplier<Mono<T>> replacement) {
+        return Mono.defer(() -> isNeeded(client)
                 ? replacement.get()
-                : operation.onErrorResume(this::isNeededAfter, rejected -> replacement.get()));
+                : operation.onErrorResume(features(client)::fallsBackAfter, rejected -> replacement.get()));
     }
 }

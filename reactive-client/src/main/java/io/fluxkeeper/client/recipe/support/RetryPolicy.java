@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
-import reactor.util.retry.RetryBackoffSpec;
 
 /**
  * The retry policy of the recipes. Recipes survive an outage of any length, a deleted path, a restore from backup and a
@@ -39,18 +38,8 @@ public final class RetryPolicy {
 
     private RetryPolicy() {}
 
-    /** See {@link Retries#isTransient}. */
-    public static boolean isTransient(Throwable failure) {
-        return Retries.isTransient(failure);
-    }
-
-    /** See {@link Retries#of}. */
-    public static RetryBackoffSpec of(Object what) {
-        return Retries.of(what);
-    }
-
     /**
-     * Runs an idempotent step with the retries of {@link #of}, and runs it again in the next session after a session
+     * Runs an idempotent step with the retries of {@link Retries#of}, and runs it again in the next session after a session
      * expiry. Fails with {@link SessionExpiredException} if the client opens no further session, or after
      * {@link #EXPIRIES_MAX} expiries.
      *
@@ -68,7 +57,7 @@ public final class RetryPolicy {
                     .next()
                     .doOnNext(tried::set)
                     .flatMap(session -> Mono.defer(() -> step.apply(client.inSession(session), session))
-                            .retryWhen(of(what))
+                            .retryWhen(Retries.of(what))
                             .singleOptional())
                     .retryWhen(Retry.max(EXPIRIES_MAX - 1)
                             .filter(SessionExpiredException.class::isInstance)

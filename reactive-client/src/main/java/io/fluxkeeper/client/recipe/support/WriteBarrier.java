@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.support;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
@@ -28,7 +29,7 @@ public final class WriteBarrier {
                 .multi(NO_OP)
                 .then()
                 .onErrorComplete(WriteBarrier::wasExecuted)
-                .retryWhen(RetryPolicy.of(what));
+                .retryWhen(Retries.of(what));
     }
 
     /** A rejection has no zxid if the request never reached the log, as with rejected credentials. */

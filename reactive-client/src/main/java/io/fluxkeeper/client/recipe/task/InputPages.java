@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.support.JsonCodec;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodeData;
@@ -49,8 +49,7 @@ record InputPages<I>(Run run, TypedCodec<I> codec) {
         }
         int page = run.plan().pageOf(task);
         return read(page)
-                .retryWhen(
-                        RetryPolicy.of("reading the inputs of " + run.layout().run()))
+                .retryWhen(Retries.of("reading the inputs of " + run.layout().run()))
                 .map(all ->
                         Optional.ofNullable(decodeAll(all).get(task - run.plan().firstOf(page))));
     }

@@ -5,6 +5,7 @@ import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
@@ -13,7 +14,6 @@ import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.work.BackPressure;
 import io.fluxkeeper.client.recipe.work.CommitWrites;
 import io.fluxkeeper.client.recipe.work.FailingJobs;
@@ -90,7 +90,7 @@ final class PageRunner {
                                 inputs, PageState.of(read.data()), read.stat().version()))
                         .repeat()
                         .takeWhile(more -> more))
-                .retryWhen(RetryPolicy.of("working on " + path))
+                .retryWhen(Retries.of("working on " + path))
                 .onErrorComplete(LeaseLostException.class)
                 .then();
     }
@@ -186,7 +186,7 @@ final class PageRunner {
     private Mono<Outcome> write(PageState state, int version, UnaryOperator<MultiBuilder> more) {
         return page.fence()
                 .run(multi -> more.apply(multi.set(path, PageState.JSON.write(state), version)))
-                .retryWhen(RetryPolicy.of("updating " + path)
+                .retryWhen(Retries.of("updating " + path)
                         .filter(why -> why instanceof RetryableException
                                 || why instanceof RefusedException refused && refused.code() == ErrorCode.TREE_FULL))
                 .retryWhen(QuotaWait.of("updating " + path)

@@ -6,6 +6,7 @@ import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Share;
 import io.fluxkeeper.client.recipe.support.Children;
@@ -115,7 +116,7 @@ record Run(FluxkeeperClient client, RunLayout layout, Plan plan, Zxid submitted,
         return WorkQueue.count(client, ZnodePath.of(layout.results()))
                 .flatMap(done -> WorkQueue.count(client, queue().failed())
                         .map(failed -> new Progress(plan.tasks(), done, failed)))
-                .retryWhen(RetryPolicy.of("reading the progress of " + layout.run()));
+                .retryWhen(Retries.of("reading the progress of " + layout.run()));
     }
 
     private Flux<Integer> childCount(ZnodePath directory) {

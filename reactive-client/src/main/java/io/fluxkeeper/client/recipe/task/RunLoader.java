@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.PageState;
@@ -109,7 +110,7 @@ final class RunLoader {
                                                     batch.get(batch.size() - 1).task() + 1));
                                 })
                                 .retryWhen(QuotaWait.of("adding the tasks of " + layout.run()))))
-                .retryWhen(RetryPolicy.of("adding the tasks of " + layout.run()));
+                .retryWhen(Retries.of("adding the tasks of " + layout.run()));
         return loader.run(() -> loading, null).then(loader.done()).onErrorComplete(LeaseLostException.class);
     }
 

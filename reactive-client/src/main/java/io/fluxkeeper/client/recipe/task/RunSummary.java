@@ -2,13 +2,13 @@ package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.PageState;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.RunLayout;
 import io.fluxkeeper.client.recipe.work.DeadLetters;
 import io.fluxkeeper.client.recipe.work.WorkQueue;
@@ -39,7 +39,7 @@ record RunSummary(Run run) {
                         .switchIfEmpty(WorkQueue.isEmpty(client, run.queue())
                                 .flatMap(empty -> empty ? write(fence).thenReturn(true) : Mono.just(false))))
                 .onErrorReturn(LeaseLostException.class, false)
-                .retryWhen(RetryPolicy.of("closing the run " + run.layout().run()));
+                .retryWhen(Retries.of("closing the run " + run.layout().run()));
     }
 
     private Mono<Void> write(Fence fence) {

@@ -8,10 +8,10 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.client.support.WorkThreads;
 import io.fluxkeeper.core.layout.ElementName;
@@ -274,8 +274,7 @@ public final class Claim {
                 failure -> mayPass(failure) || outcome != Disposition.DONE && QuotaWait.isExceeded(failure);
         Mono<Void> repeated = mayPass.test(first)
                 ? once.doOnError(OutcomeUnknownException.class, unknown -> maybeApplied.set(true))
-                        .retryWhen(RetryPolicy.of("finishing the element " + path())
-                                .filter(mayPass))
+                        .retryWhen(Retries.of("finishing the element " + path()).filter(mayPass))
                 : Mono.error(first);
         return repeated.onErrorComplete(failure -> failure instanceof Lost
                         && maybeApplied.get()

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
@@ -42,21 +43,25 @@ abstract class ClaimSource {
     static Flux<Claim> claims(FluxkeeperClient client, ConsumerSpec spec) {
         return RetryPolicy.acrossSessions(client, spec, (session, id) -> Mono.just(LeaseTimer.of(session, id, null)))
                 .flatMapMany(lease -> inSession(lease, spec))
-                .retryWhen(RetryPolicy.of(spec).modifyErrorFilter(passes -> passes.or(Claim.Lost.class::isInstance)));
+                .retryWhen(Retries.of(spec).modifyErrorFilter(passes -> passes.or(Claim.Lost.class::isInstance)));
     }
 
     private static Flux<Claim> inSession(LeaseTimer lease, ConsumerSpec spec) {
-        Fallback fallback = Fallback.of(lease.client());
-        Mono<?> probe = lease.client()
-                .raw()
+        FluxkeeperClient client = lease.client();
+        Mono<?> probe = client.raw()
                 .multi(List.of(new RecipeOperation.Leave(spec.queue().path(), Zxid.ZERO, List.of())));
 
         Flux<Claim> assembled = Flux.create(sink -> new AssembledClaims(
-                        spec, lease, sink, fallback.isNeeded() ? fallback.awaitUpgrade(probe) : Mono.never())
+                        spec,
+                        lease,
+                        sink,
+                        Fallback.isNeeded(client) ? Fallback.awaitUpgrade(client, probe) : Mono.never())
                 .open());
         Flux<Claim> served = Flux.create(sink -> new ServiceClaims(spec, lease, sink).open());
 
-        return (fallback.isNeeded() ? assembled : served.onErrorResume(fallback::isNeededAfter, rejected -> assembled))
+        return (Fallback.isNeeded(client)
+                        ? assembled
+                        : served.onErrorResume(Fallback.features(client)::fallsBackAfter, rejected -> assembled))
                 .onErrorMap(SessionExpiredException.class, expired -> new Claim.Lost());
     }
 

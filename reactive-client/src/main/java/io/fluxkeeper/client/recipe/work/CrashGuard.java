@@ -6,6 +6,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.ZnodeHandle;
+import io.fluxkeeper.client.call.Retries;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
@@ -124,7 +125,7 @@ final class CrashGuard {
                 .then();
         return (acrossSessions
                         ? RetryPolicy.acrossSessions(client, what, (session, id) -> delete.apply(session))
-                        : delete.apply(claim.session()).retryWhen(RetryPolicy.of(what)))
+                        : delete.apply(claim.session()).retryWhen(Retries.of(what)))
                 .onErrorComplete();
     }
 

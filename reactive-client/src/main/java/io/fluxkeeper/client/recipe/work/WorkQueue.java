@@ -34,10 +34,10 @@ public final class WorkQueue {
                                 : refused);
         return Mono.using(
                 () -> PutOrder.next(client),
-                ticket -> Fallback.of(client)
-                        .choose(
-                                operation,
-                                () -> AssembledQueue.enqueue(client.forRecipe(put.path()), put, ticket, full)),
+                ticket -> Fallback.choose(
+                        client,
+                        operation,
+                        () -> AssembledQueue.enqueue(client.forRecipe(put.path()), put, ticket, full)),
                 PutOrder.Ticket::close);
     }
 
