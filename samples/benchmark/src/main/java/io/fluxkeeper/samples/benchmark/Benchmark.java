@@ -48,7 +48,7 @@ public final class Benchmark {
             }
             options.check();
             stages = Plan.stages(options);
-        } catch (ParameterException wrong) {
+        } catch (ParameterException | IllegalArgumentException wrong) {
             err.println("benchmark: " + wrong.getMessage() + " (--help lists all options)");
             return 2;
         }

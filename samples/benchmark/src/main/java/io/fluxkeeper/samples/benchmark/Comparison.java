@@ -161,14 +161,7 @@ final class Comparison {
         ComparisonTable.header().forEach(out::println);
         for (Options stage : stages) {
             List<Integer> taking = takingPart(stage, competitors);
-            ComparisonTable.rows(
-                            stage,
-                            taking.stream().map(names::get).toList(),
-                            byService(
-                                    taking.stream(),
-                                    launches,
-                                    result -> Objects.requireNonNull(
-                                            result.stages().get(stage))))
+            ComparisonTable.rows(stage, taking.stream().map(names::get).toList(), measured(stage, taking, launches))
                     .forEach(out::println);
         }
         out.println();
@@ -181,18 +174,24 @@ final class Comparison {
     private String plot(List<ServiceSpec> competitors, List<List<Result>> launches) {
         List<RatePlot.Group> groups = new ArrayList<>();
         for (Options stage : stages) {
+            List<Integer> taking = takingPart(stage, competitors);
+            List<List<Launch>> measured = measured(stage, taking, launches);
             Map<String, Double> rates = new LinkedHashMap<>();
-            for (int service : takingPart(stage, competitors)) {
-                List<Double> medians = launches.stream()
-                        .map(launch -> Objects.requireNonNull(
-                                launch.get(service).stages().get(stage)))
-                        .map(measured -> Statistics.median(measured.rates()))
-                        .toList();
-                rates.put(competitors.get(service).name(), Statistics.median(medians));
+            for (int i = 0; i < taking.size(); i++) {
+                rates.put(
+                        competitors.get(taking.get(i)).name(),
+                        Statistics.median(ComparisonTable.rates(measured.get(i))));
             }
             groups.add(new RatePlot.Group(ComparisonTable.title(stage), rates));
         }
         return RatePlot.svg(groups);
+    }
+
+    private static List<List<Launch>> measured(Options stage, List<Integer> services, List<List<Result>> launches) {
+        return byService(
+                services.stream(),
+                launches,
+                result -> Objects.requireNonNull(result.stages().get(stage)));
     }
 
     /**

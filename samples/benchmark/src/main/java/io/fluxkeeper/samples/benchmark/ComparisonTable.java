@@ -103,9 +103,15 @@ final class ComparisonTable {
         return withSpread(of.stream().map(value).toList()) + " | " + withSpread(ratios);
     }
 
+    /** The median rate of each launch. */
+    static List<Double> rates(List<Launch> launches) {
+        return launches.stream()
+                .map(launch -> Statistics.median(launch.rates()))
+                .toList();
+    }
+
     private static String row(String workload, String name, List<Launch> of, List<Launch> first) {
-        List<Double> rates =
-                of.stream().map(launch -> Statistics.median(launch.rates())).toList();
+        List<Double> rates = rates(of);
         List<Double> ratios = new ArrayList<>();
         List<Double> cpuRatios = new ArrayList<>();
         for (int i = 0; i < of.size(); i++) {

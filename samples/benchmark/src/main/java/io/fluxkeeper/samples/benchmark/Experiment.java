@@ -3,6 +3,9 @@ package io.fluxkeeper.samples.benchmark;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -38,6 +41,12 @@ abstract class Experiment {
         if (!Options.CONSENSUS.contains(consensus)) {
             throw new IllegalArgumentException(
                     "--consensus must be one of " + Options.CONSENSUS + ", not '" + consensus + "'");
+        }
+    }
+
+    static void requirePlotDirectory(@Nullable Path plot) {
+        if (plot != null && !Files.isDirectory(plot.toAbsolutePath().resolveSibling("."))) {
+            throw new IllegalArgumentException("--plot must name a file in an existing directory, not " + plot);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.fluxkeeper.samples.benchmark;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,15 +158,13 @@ final class Options {
      * Validates the options.
      *
      * @throws ParameterException if an option is invalid; the message names the option and its allowed values
+     * @throws IllegalArgumentException if the directory of the plot does not exist
      */
     void check() {
         require(plan != null || given().contains("--workload"), "Missing required option: '--workload=NAME'");
         require(plan == null || against != null, "--plan requires --against");
         require(plot == null || against != null, "--plot requires --against");
-        require(
-                plot == null || Files.isDirectory(plot.toAbsolutePath().resolveSibling(".")),
-                "--plot must name a file in an existing directory, not %s",
-                String.valueOf(plot));
+        Experiment.requirePlotDirectory(plot);
         atLeast("--connections", 1, connections);
         require(
                 inFlight >= connections

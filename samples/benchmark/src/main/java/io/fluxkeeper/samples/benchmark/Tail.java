@@ -115,9 +115,7 @@ public final class Tail extends Experiment {
         }
         against.stream().filter(name -> name.startsWith(ServerJvm.PREFIX)).forEach(ServerJvm::parse);
         requireServers(serverHeap, consensus);
-        if (plot != null && !Files.isDirectory(plot.toAbsolutePath().resolveSibling("."))) {
-            throw new IllegalArgumentException("--plot must name a file in an existing directory, not " + plot);
-        }
+        requirePlotDirectory(plot);
     }
 
     /** The table is printed after every launch, so that an interrupted run still has results. */
