@@ -289,10 +289,10 @@ public final class ApiCodec implements MessageCodec {
                         format)
                 : built(
                         CBORMapper.builder(CBORFactory.builder()
-                                .streamReadConstraints(constraints)
-                                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                                .build())
-                        .addModule(new SimpleModule().addSerializer(new CborNames())),
+                                        .streamReadConstraints(constraints)
+                                        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                                        .build())
+                                .addModule(new SimpleModule().addSerializer(new CborNames())),
                         format);
     }
 
