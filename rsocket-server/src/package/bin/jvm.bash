@@ -23,7 +23,7 @@ G1_TUNING='-XX:[+-]?(G1|MaxGCPauseMillis|InitiatingHeapOccupancyPercent|UseStrin
 MAX_HEAP='-X?mx|-XX:(MaxHeapSize|M(ax|in)RAM|[+-]UseContainerSupport)'
 INITIAL_HEAP='-X?ms|-XX:((Initial|Min)HeapSize|InitialRAM)'
 YOUNG_SIZE='-Xmn|-XX:((Max)?NewSize|NewRatio|OldSize|G1(Max)?NewSizePercent)'
-FREE_RATIO='-XX:M(in|ax)HeapFreeRatio'
+FREE_RATIO='-Xm(in|ax)f|-XX:M(in|ax)HeapFreeRatio'
 TENURING='-XX:((Max|Initial)TenuringThreshold|[+-](Always|Never)Tenure)'
 HUGE_PAGES='-XX:[+-]Use(TransparentHugePages|LargePages|HugeTLBFS|SHM)'
 # Options that open a port, write a file, run a command, or fill the memory at once. Two processes cannot share them.

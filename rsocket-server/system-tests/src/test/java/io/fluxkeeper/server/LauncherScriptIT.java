@@ -62,6 +62,8 @@ class LauncherScriptIT {
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:InitialTenuringThreshold=5  | InitialTenuringThreshold=5
             FLUXKEEPER_SERVER_OPTS | -Xmx1g                                 | MinHeapFreeRatio=70
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:MaxHeapFreeRatio=50         | MaxHeapFreeRatio=50
+            FLUXKEEPER_SERVER_OPTS | -Xmx1g -Xmaxf0.5                       | MaxHeapFreeRatio=50
+            JDK_JAVA_OPTIONS       | -Xmx1g -Xminf0.1                       | MinHeapFreeRatio=10
             FLUXKEEPER_SERVER_OPTS | -Xmx256m                               | InitialHeapSize=201326592
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:MetaspaceSize=32m           | MetaspaceSize=33554432
             JAVA_TOOL_OPTIONS      | -XX:-UseTransparentHugePages           | -UseTransparentHugePages
