@@ -66,6 +66,15 @@ class ListingCacheTest {
     }
 
     @Test
+    void aDroppedListingReturnsItsBudget() {
+        createParent("/a", PAGE);
+        for (int i = 0; i < 30; i++) {
+            apply(create("/a/" + i));
+            assertThat(page("/a", null)).isSameAs(page("/a", null));
+        }
+    }
+
+    @Test
     void aListingBeyondTheBudgetKeepsItsFirstPages() {
         createParent("/a", 50 * PAGE);
         List<String> first = page("/a", null);
