@@ -78,6 +78,12 @@ public final class ResponseBudget implements ReplicaProcessor {
      */
     private long smallHoldings;
 
+    /**
+     * The unread bytes of the connections that have closed since the last tick, which {@link #bytes} still includes. Their responses may
+     * be on the way to the event loop, and the connections that would get the memory next may have closed at the same time.
+     */
+    private long closedBytes;
+
     private int heldReads;
 
     private long reserved;
@@ -280,17 +286,23 @@ public final class ResponseBudget implements ReplicaProcessor {
         scans.connectionClosed(connection);
         ConnectionAccount account = connections.remove(connection);
         if (account != null) {
+            closedBytes += account.bytes;
+            bytes += account.bytes;
             add(account, -account.bytes);
             heldReads -= account.heldReads;
             reserved -= account.reserved;
             blocked.remove(account);
-            resume();
         }
     }
 
-    /** Resumes throttled scans, and closes a connection that blocks others by not reading its responses. */
+    /** Resumes the reads that waited for closed connections or for a scan allowance, and closes a connection that blocks others by not reading its responses. */
     @Override
     public void tick() {
+        if (closedBytes > 0) {
+            bytes -= closedBytes;
+            closedBytes = 0;
+            resume();
+        }
         limitRetainedPages();
         for (long connection : scans.reset()) {
             ConnectionAccount account = connections.get(connection);

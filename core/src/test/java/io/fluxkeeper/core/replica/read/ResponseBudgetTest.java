@@ -106,6 +106,22 @@ class ResponseBudgetTest {
     }
 
     @Test
+    void connectionsThatCloseTogetherGetNoResponsesBeyondTheBudget() {
+        int closing = 4 * FULL;
+        IntStream.range(100, 100 + closing).forEach(connection -> ask(connection, "get " + connection, GET_BIG));
+        ask(1, "survivor", GET_BIG);
+        peer.forgetEffects();
+
+        peer.drain(IntStream.range(100, 100 + closing)
+                .mapToObj(ReplicaInput.ConnectionClosed::new)
+                .toArray(ReplicaInput[]::new));
+
+        assertThat(peer.ticks(1).asked(ReplicaEffect.Reply.class))
+                .extracting(reply -> ((ReplicaHarness.Call) reply.handle()).name())
+                .containsExactly("survivor");
+    }
+
+    @Test
     void fifoQueueKeepsOrderAndAnswersHeartbeatsWhileWaiting() {
         connect(1);
         inLine(1, "first", read(GET_BIG));
@@ -129,7 +145,7 @@ class ResponseBudgetTest {
         ask(1, "small", GET_SMALL);
         assertThat(peer.reply("waits")).isNull();
         assertThat(peer.reply("small")).isNotNull();
-        peer.drain(new ReplicaInput.ConnectionClosed(100));
+        peer.drain(new ReplicaInput.ConnectionClosed(100)).ticks(1);
         assertThat(peer.reply("waits")).isNotNull();
         assertThat(peer.reply("waits too")).isNull();
 
