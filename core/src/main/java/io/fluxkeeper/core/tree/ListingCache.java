@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListingCache {
     /** A shorter page is not worth keeping. */
-    static final int NAMES_MIN = 64;
+    private static final int NAMES_MIN = 64;
 
     /** The heap of a cached page and of its parent's map, without the strings and arrays. */
     private static final int PAGE_OVERHEAD_BYTES = 512;
@@ -45,12 +45,15 @@ final class ListingCache {
 
     /** Offers a page that is not cached. A listing that exceeds the budget keeps its first pages, instead of evicting them in a cycle. */
     void offer(String path, Request request, EncodedStrings names, boolean more) {
+        if (names.size() < NAMES_MIN) {
+            return;
+        }
         String after = request.after();
         long weight = PAGE_OVERHEAD_BYTES
                 + 2L * (path.length() + (after == null ? 0 : after.length()))
                 + names.heapBytesMax();
         Parent known = parents.get(path);
-        if (names.size() < NAMES_MIN || weight > bytesMax - (known == null ? 0 : known.bytes)) {
+        if (weight > bytesMax - (known == null ? 0 : known.bytes)) {
             return;
         }
         Parent parent = parents.computeIfAbsent(path, absent -> new Parent());
