@@ -286,16 +286,20 @@ public final class ResponseBudget implements ReplicaProcessor {
         scans.connectionClosed(connection);
         ConnectionAccount account = connections.remove(connection);
         if (account != null) {
-            closedBytes += account.bytes;
-            bytes += account.bytes;
-            add(account, -account.bytes);
+            long unread = account.bytes;
+            add(account, -unread);
+            closedBytes += unread;
+            bytes += unread; // the total keeps them until the next tick
             heldReads -= account.heldReads;
             reserved -= account.reserved;
             blocked.remove(account);
         }
     }
 
-    /** Resumes the reads that waited for closed connections or for a scan allowance, and closes a connection that blocks others by not reading its responses. */
+    /**
+     * Resumes the reads that waited for closed connections or for a scan allowance, and closes a connection that blocks others by not
+     * reading its responses.
+     */
     @Override
     public void tick() {
         if (closedBytes > 0) {
