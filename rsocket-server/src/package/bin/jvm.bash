@@ -23,7 +23,8 @@ G1_TUNING='-XX:[+-]?(G1|MaxGCPauseMillis|InitiatingHeapOccupancyPercent|UseStrin
 MAX_HEAP='-X?mx|-XX:(MaxHeapSize|M(ax|in)RAM|[+-]UseContainerSupport)'
 INITIAL_HEAP='-X?ms|-XX:((Initial|Min)HeapSize|InitialRAM)'
 YOUNG_SIZE='-Xmn|-XX:((Max)?NewSize|NewRatio|OldSize|G1(Max)?NewSizePercent)'
-FREE_RATIO='-Xm(in|ax)f|-XX:M(in|ax)HeapFreeRatio'
+MIN_FREE_RATIO='-Xminf|-XX:MinHeapFreeRatio'
+MAX_FREE_RATIO='-Xmaxf|-XX:MaxHeapFreeRatio'
 TENURING='-XX:((Max|Initial)TenuringThreshold|[+-](Always|Never)Tenure)'
 HUGE_PAGES='-XX:[+-]Use(TransparentHugePages|LargePages|HugeTLBFS|SHM)'
 # Options that open a port, write a file, run a command, or fill the memory at once. Two processes cannot share them.
@@ -114,10 +115,13 @@ heap_sizes() {
   if [[ $sizes =~ \ InitialHeapSize\ +=\ ([0-9]+) ]]; then initial_heap=${BASH_REMATCH[1]}; fi
 }
 
-# conflicts OPTION GIVEN: whether the JVM could reject a collector's default option, or let it override a given one
+# conflicts OPTION GIVEN DEFAULTS: whether the JVM could reject one of a collector's DEFAULTS, or let it override a
+# given option
 conflicts() {
-  if has "$FREE_RATIO" "$1"; then
-    has "$FREE_RATIO" "$2"
+  if has "$MIN_FREE_RATIO|$MAX_FREE_RATIO" "$1"; then
+    # A pair of ratios is replaced as a whole. G1's minimum has no partner and stays beside a given maximum, which the
+    # JVM's own, higher minimum might exceed.
+    has "$MIN_FREE_RATIO" "$2" || { has "$MAX_FREE_RATIO" "$2" && has "$MAX_FREE_RATIO" "$3"; }
   elif has "$TENURING" "$1"; then
     has "$TENURING" "$2"
   elif ! has "$INITIAL_HEAP|$YOUNG_SIZE" "$1"; then
@@ -150,7 +154,7 @@ add_server_options() {
     *-XX:+UseSerialGC*) defaults=$(expand_file "$home/bin/serial.options") ;;
   esac
   for option in $defaults; do
-    conflicts "$option" "$given" || options+=("$option")
+    conflicts "$option" "$given" "$defaults" || options+=("$option")
   done
   # Huge pages save page faults during collections, and TLB misses. Other collectors need more from the kernel.
   if [ -n "$defaults" ] && ! has "$HUGE_PAGES" "$given" && huge_pages_on_request; then

@@ -64,6 +64,9 @@ class LauncherScriptIT {
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:MaxHeapFreeRatio=50         | MaxHeapFreeRatio=50
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -Xmaxf0.5                       | MaxHeapFreeRatio=50
             JDK_JAVA_OPTIONS       | -Xmx1g -Xminf0.1                       | MinHeapFreeRatio=10
+            FLUXKEEPER_SERVER_OPTS | -Xmx2g -Xmaxf0.3                       | MaxHeapFreeRatio=30
+            JAVA_TOOL_OPTIONS      | -Xmx2g -XX:MaxHeapFreeRatio=30         | MinHeapFreeRatio=20
+            JAVA_TOOL_OPTIONS      | -Xmx2g -Xminf0.05 -Xmaxf0.1            | MinHeapFreeRatio=5
             FLUXKEEPER_SERVER_OPTS | -Xmx256m                               | InitialHeapSize=201326592
             FLUXKEEPER_SERVER_OPTS | -Xmx1g -XX:MetaspaceSize=32m           | MetaspaceSize=33554432
             JAVA_TOOL_OPTIONS      | -XX:-UseTransparentHugePages           | -UseTransparentHugePages
