@@ -34,7 +34,11 @@ final class ComparisonTable {
                         stage.valueBytes,
                         stage.connections,
                         stage.slots())
-                + (stage.workload == Workload.LIST || stage.workload.hasLargeTree()
+                + qualifiers(stage);
+    }
+
+    private static String qualifiers(Options stage) {
+        return (stage.workload == Workload.LIST || stage.workload.hasLargeTree()
                         ? String.format(Locale.ROOT, ", %,d znodes", stage.keys)
                         : "")
                 + (stage.warmupSeconds == 0 ? ", no warm-up" : "");
@@ -43,12 +47,13 @@ final class ComparisonTable {
     /** Like {@link #label}, for a place without the table's header. */
     static String title(Options stage) {
         return String.format(
-                Locale.ROOT,
-                "%s: %,d bytes, %,d connections, %,d in flight",
-                stage.workload.name().toLowerCase(Locale.ROOT),
-                stage.valueBytes,
-                stage.connections,
-                stage.slots());
+                        Locale.ROOT,
+                        "%s: %,d bytes, %,d connections, %,d in flight",
+                        stage.workload.name().toLowerCase(Locale.ROOT),
+                        stage.valueBytes,
+                        stage.connections,
+                        stage.slots())
+                + qualifiers(stage);
     }
 
     /**

@@ -93,6 +93,15 @@ class ComparisonTest {
     }
 
     @Test
+    void theChartTellsTheRowsOfAPlanApart() {
+        for (String plan : List.of("quick.plan", "large.plan")) {
+            assertThat(Plan.stages(Options.parse("--plan", plan)))
+                    .map(ComparisonTable::title)
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
     void recipesPlanEndsWithTheWorkloadThatLeavesPathsToDelete() {
         assertThat(Plan.stages(Options.parse("--plan", "recipes.plan")))
                 .map(ComparisonTable::label)
