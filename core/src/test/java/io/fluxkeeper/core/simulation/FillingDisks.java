@@ -203,15 +203,17 @@ final class FillingDisks {
             simulation.peers().stream()
                     .filter(FillingDisks::leads)
                     .forEach(leader -> simulation.faults().crash(leader.id, false));
-            if (volumes.size() == 1 && !volumes.keySet().stream().allMatch(this::isDown)) {
+            if (simulation.peersUp().stream().anyMatch(this::wasOverruled)) {
                 checker.filledAtOnce(simulation.tick() + RECOVERY_TICKS);
             }
         }
         step.run();
     }
 
-    private boolean isDown(PeerId id) {
-        return simulation.peersUp().stream().noneMatch(peer -> peer.id.equals(id));
+    /** Whether the past has been kept despite this peer's disk, because that is the only small one or was short on its own. */
+    private boolean wasOverruled(SimulatedPeer peer) {
+        Volume volume = volumes.get(peer.id);
+        return volume != null && (volumes.size() == 1 || volume.level != DiskSpaceLevel.PLENTY);
     }
 
     private boolean isSettled() {
