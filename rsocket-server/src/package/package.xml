@@ -109,7 +109,8 @@
         <include>samples/applications/*/src/main/**</include>
         <include>samples/quickstart/src/main/java/**</include>
         <include>samples/word-count/src/main/java/**</include>
-        <include>samples/benchmark/*.svg</include>
+        <include>samples/benchmark/latency.svg</include>
+        <include>samples/benchmark/rates.svg</include>
         <include>samples/kotlin/src/test/kotlin/CoroutinesTest.kt</include>
         <include>samples/spring-boot/src/main/java/example/Greeter.java</include>
       </includes>
