@@ -200,20 +200,22 @@ final class FillingDisks {
 
     private void disturb(Runnable step) {
         if (random.nextInt(LEADER_CHANGE_ONE_IN) == 0 && isSettled()) {
+            if (simulation.peers().stream().anyMatch(this::wasOverruled)) {
+                checker.filledAtOnce(simulation.tick() + RECOVERY_TICKS);
+            }
             simulation.peers().stream()
                     .filter(FillingDisks::leads)
                     .forEach(leader -> simulation.faults().crash(leader.id, false));
-            if (simulation.peersUp().stream().anyMatch(this::wasOverruled)) {
-                checker.filledAtOnce(simulation.tick() + RECOVERY_TICKS);
-            }
         }
         step.run();
     }
 
-    /** Whether the past has been kept despite this peer's disk, because that is the only small one or was short on its own. */
+    /** Whether the past has been kept despite this peer's disk, which is short or the only small one, because no write depends on it. */
     private boolean wasOverruled(SimulatedPeer peer) {
         Volume volume = volumes.get(peer.id);
-        return volume != null && (volumes.size() == 1 || volume.level != DiskSpaceLevel.PLENTY);
+        return volume != null
+                && (volumes.size() == 1 || volume.level != DiskSpaceLevel.PLENTY)
+                && !writesDependOn(peer);
     }
 
     private boolean isSettled() {
