@@ -20,6 +20,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -35,6 +36,7 @@ final class FillingDisks {
     private static final String KEEPS_THE_REST = "the past gives way in steps";
     private static final String MINORITY_COSTS_NOTHING = "a minority costs no past";
     private static final String MINORITY_STOPS_GROWTH = "a minority stops the growth";
+    private static final String NEEDED_DISK_COUNTS = "a needed disk counts in full";
 
     /** Enough for a restarted peer to catch up without a snapshot, for which a full disk has no room. */
     static final int HISTORY_ENTRIES = 80;
@@ -133,7 +135,11 @@ final class FillingDisks {
         limited.forEach(peer -> limit(peer, AMPLE_BYTES));
         switch (cause) {
             case GROWING_TREE, ONE_SMALL_DISK, SMALL_FOLLOWERS -> runUntil(() -> exhausted, () -> disturb(this::grow));
-            case ONE_SHORT_FOLLOWER -> followers.stream().skip(1).findFirst().ifPresent(this::fillOnly);
+            case ONE_SHORT_FOLLOWER -> {
+                if (followers.size() > 1) {
+                    fillOnly(followers.get(random.nextInt(followers.size())));
+                }
+            }
             case NEIGHBOUR -> runUntil(() -> exhausted, () -> disturb(this::churnBesideANeighbour));
             case SUDDEN_NEIGHBOUR -> fillAtOnce();
         }
@@ -157,7 +163,7 @@ final class FillingDisks {
         runUntil(() -> exhausted || acknowledged > before + 20, this::churn);
     }
 
-    /** The other peers form a quorum. */
+    /** The other peers form a quorum at first. */
     private void fillOnly(SimulatedPeer follower) {
         long before = undoBytes();
         limit(follower, 0);
@@ -172,6 +178,23 @@ final class FillingDisks {
         }
         if (undoBytes() > before + FREE_BYTES_MIN / 2) {
             throw new Violation(MINORITY_STOPS_GROWTH, "the log grew from %s to %s bytes", before, undoBytes());
+        }
+        makeEveryQuorumNeed(follower);
+    }
+
+    /** Keeps the leader down, and as many other peers as a quorum can spare. */
+    private void makeEveryQuorumNeed(SimulatedPeer follower) {
+        runUntil(this::haveAllCaughtUp, this::tick);
+        long before = undoBytes();
+        simulation.peers().stream()
+                .filter(peer -> peer != follower)
+                .sorted(Comparator.comparing(FillingDisks::leads).reversed())
+                .limit(simulation.peers().size() / 2)
+                .forEach(peer -> simulation.faults().crash(peer.id, false));
+        long recovered = simulation.tick() + RECOVERY_TICKS;
+        runUntil(() -> simulation.tick() >= recovered, this::tickWithoutRestarts);
+        if (undoBytes() > before - FREE_BYTES_MIN / 2) {
+            throw new Violation(NEEDED_DISK_COUNTS, "%s of %s bytes are still there", undoBytes(), before);
         }
     }
 
@@ -289,6 +312,11 @@ final class FillingDisks {
     }
 
     private void tick() {
+        tickWithoutRestarts();
+        simulation.faults().bringBack();
+    }
+
+    private void tickWithoutRestarts() {
         if (simulation.tick() > deadline) {
             throw new Violation("liveness", "the disks are not full after %s ticks", TICKS_MAX);
         }
@@ -296,7 +324,6 @@ final class FillingDisks {
                 .filter(peer -> volumes.containsKey(peer.id))
                 .forEach(this::measure);
         simulation.oneTick();
-        simulation.faults().bringBack();
     }
 
     /** Does what a server's journal thread does. */

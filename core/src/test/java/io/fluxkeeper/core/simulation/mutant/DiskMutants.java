@@ -33,6 +33,12 @@ final class DiskMutants {
                             "mapToLong(Request::ceiling)",
                             "mapToLong(request -> NO_LIMIT)"),
                     Mutant.of(
+                            "disk: absent peers outvote a short follower",
+                            "a needed disk counts in full",
+                            "replica/maintenance/UndoTrimmer",
+                            "quorum < 0 ? NO_LIMIT : quorum",
+                            "quorum < 0 || requests.size() == 1 ? NO_LIMIT : quorum"),
+                    Mutant.of(
                             "disk: space that is on its way back does not count",
                             "the past gives way in steps",
                             "replica/maintenance/UndoDiskBudget",
