@@ -448,6 +448,29 @@ class BlobsOnDiskTest {
     }
 
     @Test
+    void aSnapshotThatOutlivesItsStateFileFailsAndReportsNoDamage() throws IOException {
+        StateStore replaced = peer.recovered.store();
+        Iterator<StateChunk> chunks = replaced.pin().chunks(3_000);
+        StateTable table;
+        do {
+            table = chunks.next().table();
+        } while (table != StateTable.VALUES);
+        overwriteAll();
+
+        replaced.close();
+        try (StateStore successor = peer.recovered.stores().open(replaced.fileName())) {
+            boolean collects = true;
+            while (collects) {
+                collects = successor.reclaimStep(true);
+            }
+        }
+
+        assertThatThrownBy(() -> chunks.forEachRemaining(chunk -> {})).hasMessageContaining("closed or replaced");
+        assertThat(peer.recovered.values().damage().count(BlobCondition.DAMAGED))
+                .isZero();
+    }
+
+    @Test
     void snapshotWithoutItsBlobsIsRejectedAndLeavesNoFiles() throws IOException {
         SinglePeerOnDisk other = new SinglePeerOnDisk(new FaultyFiles(), false);
         List<String> before = other.files.list();
