@@ -56,6 +56,7 @@ final class SimulatedDisk implements Disk {
     /** Set while it is unknown whether the last truncation or snapshot installation reached the disk. */
     private boolean rewriting;
 
+    private boolean endsInTruncation;
     private boolean voteLost;
     private boolean repaired;
     /** Whether {@link #rewriting} held when this peer lost its vote. */
@@ -142,6 +143,7 @@ final class SimulatedDisk implements Disk {
             requireKept(log, chainsBefore, votesBefore);
         }
         rewriting = false;
+        endsInTruncation = false;
         acceptedEpoch = log.acceptedEpoch();
         currentEpoch = log.currentEpoch();
         membership = log.membership();
@@ -234,6 +236,11 @@ final class SimulatedDisk implements Disk {
     /** Multi-Paxos: whether the journal has a vote for a later slot, even a void one. */
     boolean hasVoteAfter(Zxid slot) {
         return votes.higherKey(slot) != null;
+    }
+
+    /** Zab: whether the last process cut entries off the log and appended none, so that the sync marker has no chain hash. */
+    boolean endsInTruncation() {
+        return endsInTruncation;
     }
 
     VersionedStateFiles states() {
@@ -430,12 +437,15 @@ final class SimulatedDisk implements Disk {
             currentEpoch = epochs.current();
         } else if (record instanceof DurableRecord.Append append) {
             append(append.entry());
+            endsInTruncation = false;
         } else if (record instanceof DurableRecord.TruncateAfter truncate) {
+            endsInTruncation |= chains.higherKey(truncate.last()) != null;
             chains.tailMap(truncate.last(), false).clear();
         } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
             chains.clear();
             votes.clear();
             base = installed.zxid();
+            endsInTruncation = false;
         } else if (record instanceof DurableRecord.Promised promised) {
             acceptedEpoch = promised.ballot();
         } else if (record instanceof DurableRecord.Accepted vote) {
