@@ -114,6 +114,7 @@ class SimulationIT {
         "multi-paxos, 3000989",
         "multi-paxos, 3500002",
         "multi-paxos, 5750349",
+        "multi-paxos, 6000428",
         "multi-paxos, 6002446",
         "multi-paxos, 6005641",
         "multi-paxos, 7000083",

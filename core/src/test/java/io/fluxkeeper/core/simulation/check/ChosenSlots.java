@@ -9,11 +9,13 @@ import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +31,10 @@ public final class ChosenSlots implements Checker {
         final TreeSet<PeerId> voters = new TreeSet<>();
 
         /**
-         * The leader's configuration when the value reached its disk. A quorum of that one chooses the value too, since
+         * The leader's configurations since the value reached its disk. A quorum of any of them chooses the value, since
          * the leader commits no newer configuration whose majority lacks it. The early commit relies on this.
          */
-        @Nullable JointConfig storedIn;
+        final List<@Nullable JointConfig> storedIn = new ArrayList<>();
 
         Proposal(byte[] payload) {
             this.payload = payload;
@@ -67,8 +69,16 @@ public final class ChosenSlots implements Checker {
     @Override
     public void knows(PeerId peer, JointConfig now) {
         known.put(peer, now);
-        members.replaceAll((ballot, before) ->
-                proposerOf(ballot).equals(peer) && now.committed().leadership() <= ballot ? now : before);
+        LongPredicate applies =
+                ballot -> proposerOf(ballot).equals(peer) && now.committed().leadership() <= ballot;
+        members.replaceAll((ballot, before) -> applies.test(ballot) ? now : before);
+        proposals
+                .values()
+                .forEach(ofSlot -> ofSlot.forEach((ballot, proposal) -> {
+                    if (applies.test(ballot) && !proposal.storedIn.isEmpty()) {
+                        proposal.storedIn.add(now);
+                    }
+                }));
     }
 
     private static PeerId proposerOf(long ballot) {
@@ -81,8 +91,8 @@ public final class ChosenSlots implements Checker {
                 .computeIfAbsent(vote.slot(), slot -> new TreeMap<>())
                 .computeIfAbsent(vote.ballot(), ballot -> new Proposal(vote.payload()));
         proposal.accepted.add(peer);
-        if (peer.equals(proposerOf(vote.ballot())) && proposal.storedIn == null) {
-            proposal.storedIn = members.computeIfAbsent(vote.ballot(), ballot -> known.get(peer));
+        if (peer.equals(proposerOf(vote.ballot())) && proposal.storedIn.isEmpty()) {
+            proposal.storedIn.add(members.computeIfAbsent(vote.ballot(), ballot -> known.get(peer)));
         }
         count(vote.slot(), vote.ballot(), proposal);
     }
@@ -92,7 +102,8 @@ public final class ChosenSlots implements Checker {
                 .filter(peer -> disks.get(peer).membership() == Membership.FOUNDED)
                 .forEach(proposal.voters::add);
         JointConfig needed = members.computeIfAbsent(ballot, b -> known.get(proposerOf(b)));
-        if (isQuorum(proposal.voters, needed) || isQuorum(proposal.voters, proposal.storedIn)) {
+        if (isQuorum(proposal.voters, needed)
+                || proposal.storedIn.stream().anyMatch(config -> isQuorum(proposal.voters, config))) {
             choose(slot, new Chosen(ballot, proposal.payload));
         }
     }
