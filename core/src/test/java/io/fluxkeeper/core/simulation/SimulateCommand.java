@@ -41,8 +41,15 @@ class SimulateCommand {
     }
 
     private void seeds(long from) throws InterruptedException {
-        Totals totals = new SimulationRun(consensus, false, this::progress)
-                .run(from, from + Long.getLong("sim.seeds", 2_000) - 1);
+        Totals totals;
+        try {
+            totals = new SimulationRun(consensus, false, this::progress)
+                    .run(from, from + Long.getLong("sim.seeds", 2_000) - 1);
+        } catch (AssertionError failed) {
+            // The full report follows only after the last range, which may be an hour later.
+            String.valueOf(failed.getMessage()).lines().limit(2).forEach(line -> out.println("violation: " + line));
+            throw failed;
+        }
         out.println("damaged disks: " + totals.damages() + ", all healed");
         out.println("simulation: consensus=" + consensus + " from=" + from + " seeds=" + totals.seeds()
                 + " steps=" + totals.steps() + " crashes=" + totals.crashes() + " partitions=" + totals.partitions()
