@@ -154,14 +154,11 @@ final class Corruption {
         simulation.peers().forEach(peer -> simulation.faults().crash(peer.id, false));
         // No checkpoint covers a deposed leader's votes beyond the end of the log, so their journal must stay intact.
         damageAllButOneCopy(peer -> !peer.disk().hasVoteAfter(simulation.model().last()));
-        // Without a chain hash, a peer cannot verify that its checkpoint is the end of its log, and must ask the
-        // others.
-        List<SimulatedPeer> unsure = simulation.peers().stream()
-                .filter(peer -> peer.disk().endsInTruncation())
-                .toList();
-        unsure.forEach(SimulatedPeer::markDamaged);
-        simulation.faults().bringBack(); // losing the vote is a violation unless the disk is marked as damaged
-        unsure.forEach(peer -> await(peer.id + " votes again", () -> peer.isUp() && !peer.isDamaged()));
+        simulation.faults().bringBack(); // losing the vote is a violation, except after a truncation
+        await("all peers vote again", () -> {
+            simulation.faults().bringBack(); // a peer restarts after its repair
+            return simulation.peers().stream().allMatch(peer -> peer.isUp() && !peer.isDamaged());
+        });
         requireRepairedUnread();
     }
 

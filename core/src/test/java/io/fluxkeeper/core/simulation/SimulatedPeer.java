@@ -224,7 +224,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
 
     void start() {
         incarnation++;
+        // Without a chain hash, a peer cannot verify that its checkpoint is the end of its damaged journal.
+        boolean mayLoseVote = disk.endsInTruncation() && simulation.corruption().isUnderWay();
         Recovered recovered = recover();
+        damaged |= mayLoseVote && disk.voteLost();
         ensemble = simulation.ensembleOf(id);
         line = ensemble.peers();
         simulation.relocations().started(ensemble);
