@@ -118,8 +118,8 @@ final class BlobStatePin implements StateStore.Pin {
                 BlobRef name = names.next();
                 byte[] value = new byte[name.length()];
                 BlobFiles.Found found = values.read(name, value);
-                if (found == BlobFiles.Found.NOTHING && released) {
-                    // Compaction may have deleted the blob, so its absence is no sign of damage.
+                if (found != BlobFiles.Found.WHOLE && released) {
+                    // Compaction may have deleted the blob, so its absence is no sign of damage or loss.
                     throw new IOException("the state file has been closed or replaced");
                 }
                 if (found == BlobFiles.Found.NOTHING && values.damage().unreadable(name) == BlobCondition.DAMAGED) {

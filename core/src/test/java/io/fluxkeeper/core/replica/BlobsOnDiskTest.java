@@ -9,6 +9,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.journal.DamagedBlobs;
 import io.fluxkeeper.core.journal.DataDirectoryException;
@@ -30,6 +31,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.repair.RewriteProgress;
 import io.fluxkeeper.core.repair.SelfRepairingStore;
+import io.fluxkeeper.core.replica.blob.BlobReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.host.RewriteInputs;
@@ -64,6 +66,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -447,15 +450,20 @@ class BlobsOnDiskTest {
         assertThat(filesWith(then.get("/kept-3"))).isEmpty();
     }
 
-    @Test
-    void aSnapshotThatOutlivesItsStateFileFailsAndReportsNoDamage() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotThatOutlivesItsStateFileFailsAndReportsNoDamage(boolean onceLost) throws IOException {
         StateStore replaced = peer.recovered.store();
+        List<BlobRef> pinned = written.keySet().stream().map(this::nameOf).toList();
         Iterator<StateChunk> chunks = replaced.pin().chunks(3_000);
         StateTable table;
         do {
             table = chunks.next().table();
         } while (table != StateTable.VALUES);
         overwriteAll();
+        if (onceLost) {
+            recordLossBesideLiveBlobs(pinned);
+        }
 
         replaced.close();
         try (StateStore successor = peer.recovered.stores().open(replaced.fileName())) {
@@ -468,6 +476,40 @@ class BlobsOnDiskTest {
         assertThatThrownBy(() -> chunks.forEachRemaining(chunk -> {})).hasMessageContaining("closed or replaced");
         assertThat(peer.recovered.values().damage().count(BlobCondition.DAMAGED))
                 .isZero();
+    }
+
+    /** The live blobs keep compaction from deleting the file with the records. */
+    private void recordLossBesideLiveBlobs(List<BlobRef> lost) throws IOException {
+        try (BlobWriter writer = peer.recovered.values().writer()) {
+            for (BlobRef name : lost) {
+                writer.add(name, new byte[0]);
+            }
+            for (Map.Entry<String, byte[]> live : written.entrySet()) {
+                writer.add(nameOf(live.getKey()), live.getValue());
+            }
+            writer.publish();
+        }
+    }
+
+    @Test
+    void aBlobThatIsCollectedWhileAPeerFetchesItIsNotDamaged() throws Exception {
+        BlobFiles values = peer.recovered.values();
+        BlobRef garbage = nameOf("/kept-3");
+        overwriteAll();
+        BlobReader reader = new BlobReader(values, input -> {}, () -> {});
+        FutureTask<byte[]> fetch = new FutureTask<>(() -> reader.readForPeer(garbage));
+        Thread fetcher = new Thread(fetch);
+
+        synchronized (values) { // stops the fetch between its look at the index and its read
+            fetcher.start();
+            while (fetcher.getState() != Thread.State.BLOCKED && !fetch.isDone()) {
+                Thread.onSpinWait();
+            }
+            peer.clean();
+        }
+
+        assertThat(fetch.get()).isNull();
+        assertThat(values.damage().count(BlobCondition.DAMAGED)).isZero();
     }
 
     @Test

@@ -92,7 +92,8 @@ public final class BlobReader {
         if (values.read(name, value) == BlobFiles.Found.WHOLE) {
             return value;
         }
-        if (values.damage().conditionOf(name) == BlobCondition.INTACT) {
+        // This read has no hold, so compaction may have deleted the blob meanwhile.
+        if (values.isIndexed(name) && values.damage().conditionOf(name) == BlobCondition.INTACT) {
             values.damage().unreadable(name);
         }
         return null;
