@@ -48,6 +48,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateValue;
 import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.valuestore.BlobRefCollector;
 import io.fluxkeeper.core.valuestore.BlobStateStores;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
 import io.fluxkeeper.core.worker.SizedDelta;
@@ -454,7 +455,7 @@ class BlobsOnDiskTest {
     @ValueSource(booleans = {false, true})
     void aSnapshotThatOutlivesItsStateFileFailsAndReportsNoDamage(boolean onceLost) throws IOException {
         StateStore replaced = peer.recovered.store();
-        List<BlobRef> pinned = written.keySet().stream().map(this::nameOf).toList();
+        List<BlobRef> pinned = namesInCheckpoint();
         Iterator<StateChunk> chunks = replaced.pin().chunks(3_000);
         StateTable table;
         do {
@@ -484,11 +485,25 @@ class BlobsOnDiskTest {
             for (BlobRef name : lost) {
                 writer.add(name, new byte[0]);
             }
-            for (Map.Entry<String, byte[]> live : written.entrySet()) {
-                writer.add(nameOf(live.getKey()), live.getValue());
+            for (BlobRef live : namesInCheckpoint()) {
+                byte[] value = new byte[live.length()];
+                peer.recovered.values().read(live, value);
+                writer.add(live, value);
             }
             writer.publish();
         }
+    }
+
+    private List<BlobRef> namesInCheckpoint() throws IOException {
+        BlobRefCollector names = new BlobRefCollector();
+        try (StateStore.Pin pin = peer.recovered.store().pin()) {
+            pin.chunks(3_000).forEachRemaining(chunk -> {
+                if (chunk.table() != StateTable.VALUES) {
+                    chunk.forEachRow(names);
+                }
+            });
+        }
+        return names.sortedSoFar();
     }
 
     @Test
