@@ -22,7 +22,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -42,18 +42,18 @@
     <jna.version>5.19.1</jna.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <ace.version>1.41.0</ace.version>
-    <jsdiff.version>5.1.0</jsdiff.version>
+    <ace.version>1.44.0</ace.version>
+    <jsdiff.version>8.0.4</jsdiff.version>
     <uplot.version>1.6.30</uplot.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <archunit.version>1.5.1</archunit.version>
-    <!-- The last release line that runs on Java 17. -->
-    <lucene.version>9.12.3</lucene.version>
-    <blockhound.version>1.0.18.RELEASE</blockhound.version>
+    <lucene.version>10.6.0</lucene.version>
+    <blockhound.version>1.0.19.RELEASE</blockhound.version>
+    <blockhound-junit-platform.version>1.0.18.RELEASE</blockhound-junit-platform.version>
     <!-- The tests compare the ZooKeeper port with a real server of the release line whose protocol the port
          implements. -->
     <zookeeper.version>3.9.7</zookeeper.version>
@@ -61,35 +61,33 @@
     <!-- ZooKeeper's server and command line need these three. -->
     <metrics-core.version>4.2.40</metrics-core.version>
     <commons-cli.version>1.11.0</commons-cli.version>
-    <snappy-java.version>1.1.10.12</snappy-java.version>
+    <snappy-java.version>1.1.10.13</snappy-java.version>
     <kerby.version>2.1.2</kerby.version>
     <spring.version>6.2.19</spring.version>
 
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <!-- The last Error Prone that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
-    <!-- The newest plugin versions that run on Maven 3.8. -->
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
-    <maven-invoker-plugin.version>3.10.1</maven-invoker-plugin.version>
+    <maven-invoker-plugin.version>3.11.0</maven-invoker-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
-    <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
-    <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
-    <buildnumber-maven-plugin.version>3.3.1</buildnumber-maven-plugin.version>
-    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
-    <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <buildnumber-maven-plugin.version>3.5.0</buildnumber-maven-plugin.version>
+    <license-maven-plugin.version>2.11.0</license-maven-plugin.version>
+    <flatten-maven-plugin.version>1.10.2</flatten-maven-plugin.version>
     <moditect-maven-plugin.version>1.3.0.Final</moditect-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
@@ -417,7 +415,7 @@
       <dependency>
         <groupId>io.projectreactor.tools</groupId>
         <artifactId>blockhound-junit-platform</artifactId>
-        <version>${blockhound.version}</version>
+        <version>${blockhound-junit-platform.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -836,18 +834,29 @@
         <version>${maven-enforcer-plugin.version}</version>
         <executions>
           <execution>
+            <id>toolchain</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
             <id>enforce</id>
             <goals>
               <goal>enforce</goal>
             </goals>
             <configuration>
               <rules>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
                 <requirePluginVersions />
                 <dependencyConvergence />
                 <bannedDependencies>

@@ -16,7 +16,7 @@
   <name>Fluxkeeper Samples: Spring Boot</name>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <argLine>-XX:TieredStopAtLevel=1</argLine>
     <!-- OutageIT takes long, so it runs only with -DskipITs=false. -->
     <skipITs>true</skipITs>
