@@ -39,7 +39,6 @@
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
-    <jna.version>5.19.1</jna.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
     <ace.version>1.44.0</ace.version>
@@ -334,11 +333,6 @@
         <groupId>org.jline</groupId>
         <artifactId>jline-reader</artifactId>
         <version>${jline.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.cli;
 
-import com.sun.jna.NativeLibrary;
 import io.fluxkeeper.client.cli.job.Libc;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -101,9 +100,9 @@ record MirroredFile(Path name) {
 
     /** A file without an ACL must not inherit one when it is replaced. */
     private static void removeDefaultAcl(Path directory) {
-        NativeLibrary libc = Libc.load();
+        Libc libc = Libc.load();
         if (libc != null) {
-            libc.getFunction("removexattr").invokeInt(new Object[] {directory.toString(), "system.posix_acl_default"});
+            libc.removeAttribute(directory, "system.posix_acl_default");
         }
     }
 

@@ -94,7 +94,7 @@ class JobControlIT extends ShellScripts {
 
     /** Without its native library, the command line cannot adopt orphans and must find them by their environment. */
     @ParameterizedTest
-    @CsvSource({"setsid env -i,", ", -Djna.nounpack=true"})
+    @CsvSource({"setsid env -i,", ", -Djdk.internal.foreign.CABI=UNSUPPORTED"})
     void backgroundProcessesKeepTheLock(String wrapper, String options) throws Exception {
         ChildProcess lock = startScript("FLUXKEEPER_OPTS=%s exec fluxkeeper lock /l -- sh -c '(%s sh worker &); exit 7'"
                 .formatted(Objects.toString(options, ""), Objects.toString(wrapper, "")));

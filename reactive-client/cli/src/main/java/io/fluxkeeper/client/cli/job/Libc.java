@@ -1,41 +1,87 @@
 package io.fluxkeeper.client.cli.job;
 
-import com.sun.jna.NativeLibrary;
-import java.io.File;
-import java.util.Optional;
-import java.util.stream.Stream;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Loads Linux's C library through JNA, which must first unpack its own library into a directory. */
+/** The functions of Linux's C library that Java lacks. Each method returns whether the call succeeded. */
 public final class Libc {
-    private static final String DIRECTORY = "jna.tmpdir";
+    private static final int PR_SET_CHILD_SUBREAPER = 36;
+    private static final int WNOHANG = 1;
 
-    private Libc() {}
+    private final Linker linker;
+    private @Nullable MethodHandle waitpid;
 
-    /** Returns null on other systems, and where no directory can hold JNA's library. */
-    public static @Nullable NativeLibrary load() {
+    private Libc(Linker linker) {
+        this.linker = linker;
+    }
+
+    /** Returns null on other systems, and on a JVM that cannot call C. */
+    public static @Nullable Libc load() {
         if (!System.getProperty("os.name").equals("Linux")) {
             return null;
         }
-        // JNA logs a stack trace for a directory that it cannot write to, and by default uses the user's home.
-        Optional<String> directory = Stream.of(
-                        System.getProperty(DIRECTORY),
-                        System.getProperty("java.io.tmpdir"),
-                        System.getenv("TMPDIR"),
-                        System.getenv("XDG_RUNTIME_DIR"),
-                        "/var/tmp",
-                        "/dev/shm")
-                .filter(name -> name != null && new File(name).isDirectory() && new File(name).canWrite())
-                .findFirst();
-        if (directory.isEmpty()) {
+        try {
+            return new Libc(Linker.nativeLinker());
+        } catch (UnsupportedOperationException unavailable) {
             return null;
         }
-        System.setProperty(DIRECTORY, directory.get());
-        System.getProperties().putIfAbsent("jna.platform.library.path", ""); // otherwise JNA runs ldconfig
+    }
+
+    boolean becomeSubreaper() {
+        // The arguments are of type long, which on Linux is as wide as an address.
+        MethodHandle prctl = function(
+                "prctl",
+                FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS),
+                Linker.Option.firstVariadicArg(1));
+        MemorySegment zero = MemorySegment.NULL;
+        return call(() -> (int) prctl.invokeExact(PR_SET_CHILD_SUBREAPER, MemorySegment.ofAddress(1), zero, zero, zero)) == 0;
+    }
+
+    /** Collects a child process; fails if it still runs. */
+    synchronized boolean reap(int pid) {
+        if (waitpid == null) {
+            waitpid = function("waitpid", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+        }
+        MethodHandle wait = waitpid;
+        return call(() -> (int) wait.invokeExact(pid, MemorySegment.NULL, WNOHANG)) > 0;
+    }
+
+    public boolean removeAttribute(Path file, String name) {
+        MethodHandle removexattr = function("removexattr", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+        byte[] path = file.toString().getBytes(Charset.forName(System.getProperty("sun.jnu.encoding")));
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment terminated = arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(path, path.length + 1));
+            return call(() -> (int) removexattr.invokeExact(terminated, arena.allocateFrom(name))) == 0;
+        }
+    }
+
+    @SuppressWarnings("restricted") // the executable's manifest enables native access
+    private MethodHandle function(String name, FunctionDescriptor signature, Linker.Option... options) {
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature, options);
+    }
+
+    private interface Call {
+        int run() throws Throwable;
+    }
+
+    private static int call(Call call) {
         try {
-            return NativeLibrary.getProcess();
-        } catch (LinkageError unavailable) {
-            return null;
+            return call.run();
+        } catch (RuntimeException | Error unchecked) {
+            throw unchecked;
+        } catch (Throwable impossible) {
+            throw new AssertionError("a C function throws no checked exception", impossible);
         }
     }
 }
