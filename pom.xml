@@ -737,8 +737,7 @@
                       <Implementation-Title>${project.artifactId}</Implementation-Title>
                       <Implementation-Version>${project.version}+${buildNumber}</Implementation-Version>
                       <Multi-Release>true</Multi-Release>
-                      <!-- Netty loads a native transport. Since Java 24, the JVM warns about that unless native access
-                           is enabled. -->
+                      <!-- Netty loads a native transport, and the command line calls the C library. -->
                       <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     </manifestEntries>
                   </transformer>

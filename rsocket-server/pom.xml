@@ -278,7 +278,6 @@
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <stripVersion>true</stripVersion>
               <stripType>true</stripType>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>

@@ -99,7 +99,6 @@
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <stripVersion>true</stripVersion>
               <stripType>true</stripType>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>

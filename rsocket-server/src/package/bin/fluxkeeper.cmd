@@ -9,7 +9,7 @@ set "_FK_BIN=%~dp0"
 set "_FK_JAVA=java"
 if defined JAVA_HOME set "_FK_JAVA=%JAVA_HOME%\bin\java"
 
-rem Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
+rem The JVM would warn that RSocket uses sun.misc.Unsafe.
 set "_FK_QUIET=-Dsun.misc.unsafe.memory.access=allow"
 
 rem No collector is named here, because the JVM would not start if the user's options named another.

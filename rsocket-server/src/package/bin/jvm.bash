@@ -34,7 +34,7 @@ PEER_ONLY+='|-XX:[+]?(ManagementServer|PrintGC|Log|(Start)?FlightRecord|HeapDump
 PEER_ONLY+='|PerfDataSave|ArchiveClassesAtExit|AutoCreateSharedArchive|DumpLoadedClassList|AOTCacheOutput'
 PEER_ONLY+='|AlwaysPreTouch|UseLargePages|UseHugeTLBFS|AllocateHeapAt)'
 
-# Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
+# The JVM would warn that RSocket uses sun.misc.Unsafe.
 options=(-Dsun.misc.unsafe.memory.access=allow)
 
 # split_options TEXT [DEPTH [PREFIX]]: appends the options in TEXT and in the files that it names to $words, unquoted

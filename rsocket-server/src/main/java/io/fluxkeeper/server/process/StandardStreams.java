@@ -13,17 +13,12 @@ record StandardStreams(LogQueue out, LogQueue err) {
     static StandardStreams install() {
         StandardStreams streams =
                 new StandardStreams(LogQueue.start("standard output"), LogQueue.start("standard error"));
-        System.setOut(open(streams.out, FileDescriptor.out, "stdout.encoding"));
-        System.setErr(open(streams.err, FileDescriptor.err, "stderr.encoding"));
+        System.setOut(open(streams.out, FileDescriptor.out, System.out.charset()));
+        System.setErr(open(streams.err, FileDescriptor.err, System.err.charset()));
         return streams;
     }
 
-    /** Chooses the charset as the JVM does. Before Java 19, the property has a prefix, and is set only for a terminal. */
-    private static PrintStream open(LogQueue queue, FileDescriptor descriptor, String encodingProperty) {
-        String encoding = System.getProperty(encodingProperty, System.getProperty("sun." + encodingProperty));
-        Charset charset = encoding != null && Charset.isSupported(encoding)
-                ? Charset.forName(encoding)
-                : Charset.defaultCharset();
+    private static PrintStream open(LogQueue queue, FileDescriptor descriptor, Charset charset) {
         return new PrintStream(new QueuedOutputStream(queue, new FileOutputStream(descriptor)), false, charset);
     }
 }

@@ -59,9 +59,7 @@ class AuditFileTest {
                 .isEqualTo("rwx------");
     }
 
-    /**
-     * Java 17 defaults to the locale's encoding. A service may have no locale, which turns paths into question marks.
-     */
+    /** A service may have no locale, whose encoding would turn paths into question marks. */
     @Test
     void auditFileIsUtf8InAnyLocale() throws Exception {
         AuditFile.configure(new AuditTarget(true, null), directory);

@@ -101,7 +101,7 @@ class PackageIT {
         }
     }
 
-    /** Without this permission, Java 24 and later print a warning at every start. */
+    /** Without this permission, the JVM prints a warning at every start. */
     @Test
     void bothJarsMayLoadNettysNativeTransport() throws IOException {
         for (String name : List.of("fluxkeeper-server.jar", "fluxkeeper-cli.jar")) {

@@ -43,6 +43,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     /** The committed voters that this leader began with, or has committed since; null if it knows no configuration. */
     private @Nullable VoterSet ownVoters;
 
+    @SuppressWarnings("this-escape") // the parts only store the reference
     protected LeaderRole(LinkedPeer peer, PeerHealth health, LeaderTiming timing) {
         this.health = health;
         this.peer = peer;

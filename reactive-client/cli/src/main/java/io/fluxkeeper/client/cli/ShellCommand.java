@@ -148,7 +148,7 @@ final class ShellCommand extends ServiceCommand {
     }
 
     /** Whether the command reads from the terminal of this process. */
-    @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal, except on JDK 22 to 24
+    @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal
     static boolean isTerminal(Console console) {
         return console.in() == System.in && System.console() != null;
     }

@@ -6,11 +6,11 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -44,7 +44,12 @@ class MirroredFileTest {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, value);
             int result = (int) linker.downcallHandle(linker.defaultLookup().findOrThrow(function), signature)
-                    .invokeExact(arena.allocateFrom(file.toString()), arena.allocateFrom(attribute), bytes, bytes.byteSize(), 0);
+                    .invokeExact(
+                            arena.allocateFrom(file.toString()),
+                            arena.allocateFrom(attribute),
+                            bytes,
+                            bytes.byteSize(),
+                            0);
             MemorySegment.ofArray(value).copyFrom(bytes);
             return result;
         } catch (Throwable failure) {

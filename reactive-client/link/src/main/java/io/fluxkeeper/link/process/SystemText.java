@@ -26,11 +26,10 @@ public final class SystemText {
         return text;
     }
 
-    /** Whether another program would receive the text unchanged. Java 17 and later versions use different charsets for that. */
+    /** Whether another program would receive the text unchanged. */
     public static boolean canPassOn(String text) {
         return File.separatorChar == '\\'
-                || Charset.defaultCharset().newEncoder().canEncode(text)
-                        && (!Charset.isSupported(ENCODING)
-                                || Charset.forName(ENCODING).newEncoder().canEncode(text));
+                || !Charset.isSupported(ENCODING)
+                || Charset.forName(ENCODING).newEncoder().canEncode(text);
     }
 }

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -38,13 +38,13 @@ final class KerberosService implements SaslMechanism {
     public SaslServer begin(CallbackHandler callbacks) throws SaslException {
         // Pass null as the host name, because the JDK would otherwise look the name up. The name is not needed to
         // select keys, since this peer has the keys of only one principal.
-        PrivilegedExceptionAction<@Nullable SaslServer> create =
+        Callable<@Nullable SaslServer> create =
                 () -> Sasl.createSaslServer("GSSAPI", service, null, Map.of(), callbacks);
         SaslServer server;
         try {
-            server = Subject.doAs(self, create);
-        } catch (PrivilegedActionException failure) {
-            throw new SaslException("the Kerberos keys in this peer's keytab cannot be used", failure.getException());
+            server = Subject.callAs(self, create);
+        } catch (CompletionException failure) {
+            throw new SaslException("the Kerberos keys in this peer's keytab cannot be used", failure.getCause());
         }
         if (server == null) {
             throw new SaslException("this JVM does not support GSSAPI");

@@ -73,19 +73,9 @@ public final class WordCount {
         }
     }
 
-    /**
-     * Whether the output goes to a terminal. Since Java 22, a console may also exist for redirected output, so this
-     * method calls {@code Console.isTerminal} where it is available.
-     */
-    @SuppressWarnings("SystemConsoleNull")
     private static boolean isTerminal() {
         Console console = System.console();
-        try {
-            return console != null
-                    && Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
-        } catch (ReflectiveOperationException olderJava) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     private static long seed(String... args) {

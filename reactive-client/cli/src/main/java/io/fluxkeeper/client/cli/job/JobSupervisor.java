@@ -113,7 +113,7 @@ public final class JobSupervisor {
     }
 
     /** Ignores the signals that are meant for a job whenever none runs. A terminal that hangs up still ends this process. */
-    @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal, except on JDK 22 to 24
+    @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal
     public static void standBy() {
         if (!ownsProcess) {
             return;

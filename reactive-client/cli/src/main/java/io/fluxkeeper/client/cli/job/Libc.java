@@ -45,7 +45,8 @@ public final class Libc {
                 FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS),
                 Linker.Option.firstVariadicArg(1));
         MemorySegment zero = MemorySegment.NULL;
-        return call(() -> (int) prctl.invokeExact(PR_SET_CHILD_SUBREAPER, MemorySegment.ofAddress(1), zero, zero, zero)) == 0;
+        return call(() -> (int) prctl.invokeExact(PR_SET_CHILD_SUBREAPER, MemorySegment.ofAddress(1), zero, zero, zero))
+                == 0;
     }
 
     /** Collects a child process; fails if it still runs. */
