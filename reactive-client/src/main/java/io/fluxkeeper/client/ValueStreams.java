@@ -65,6 +65,7 @@ record ValueStreams<T>(
                 .retryWhen(Retry.indefinitely().filter(SubscriberStalledException.class::isInstance));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private T decode(ZnodePath znode, byte[] data) {
         if (data == ObservedData.DAMAGED) {
             throw new IllegalArgumentException(znode + ": the data is damaged, and no reachable peer has a copy");
@@ -87,6 +88,7 @@ record ValueStreams<T>(
         private @Nullable Map<String, T> last;
 
         /** Returns null if no value has changed. */
+        @SuppressWarnings("ReferenceEquality")
         @Nullable Map<String, T> after(SortedMap<ZnodePath, byte[]> znodes) {
             Map<String, T> before = last == null ? Map.of() : last;
             Map<String, T> values = new LinkedHashMap<>();

@@ -72,6 +72,7 @@ final class Extents {
      * The file offsets at which the blob may be stored, newest first. There can be several, because Multi-Paxos may
      * write different values for the same slot.
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<Long> offsetsOf(BlobRef ref) {
         if (ref.zxid() < lowest() || ref.zxid() > highest()) {
             return List.of();

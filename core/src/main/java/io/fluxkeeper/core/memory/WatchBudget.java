@@ -90,7 +90,7 @@ public final class WatchBudget {
         public boolean tryCharge(long bytes, long bytesIfAlone) {
             long before = addAndGet.applyAsLong(bytes) - bytes;
             if (!FairShare.admits(max, before, held + bytesIfAlone - bytes, bytes)) {
-                long unused = addAndGet.applyAsLong(-bytes);
+                long _ = addAndGet.applyAsLong(-bytes);
                 return false;
             }
             held += bytesIfAlone;
@@ -114,7 +114,7 @@ public final class WatchBudget {
         /** Releases a watch that was charged with {@link #tryCharge(long, long)}. */
         public void release(long bytes, long bytesIfAlone) {
             held -= bytesIfAlone;
-            long unused = addAndGet.applyAsLong(-bytes);
+            long _ = addAndGet.applyAsLong(-bytes);
         }
     }
 }

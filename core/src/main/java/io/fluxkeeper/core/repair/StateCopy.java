@@ -101,6 +101,7 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
      *
      * @return the key ranges that are unreadable in all the files
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<RowPage.Range> merge(List<StateCopy> copies, RowPage.Range range, RowSink sink) throws IOException {
         if (copies.isEmpty()) {
             return List.of(range);

@@ -51,6 +51,7 @@ final class Lookahead {
     }
 
     /** Returns the transaction of this very array if it is the next one that was read; otherwise null. */
+    @SuppressWarnings("ReferenceEquality")
     @Nullable Transaction take(byte[] payload) {
         Decoded next = decoded.peek();
         return next != null && next.payload == payload ? decoded.remove().transaction : null;

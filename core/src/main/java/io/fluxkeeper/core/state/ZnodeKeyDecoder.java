@@ -56,7 +56,7 @@ final class ZnodeKeyDecoder {
         // Validate only from the last slash of the shared prefix onwards. Never start at a trailing slash, because "/"
         // alone would be accepted as the root path.
         int rest = Math.max(0, whole.lastIndexOf('/', Math.min(shared, length - 1) - 1));
-        ZnodePath unused = new ZnodePath(whole.substring(rest));
+        ZnodePath _ = new ZnodePath(whole.substring(rest));
         return whole;
     }
 

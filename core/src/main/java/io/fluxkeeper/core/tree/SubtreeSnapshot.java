@@ -76,6 +76,7 @@ public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSuppli
             return new Range(first, originals, prefix, end, heapBytes);
         }
 
+        @SuppressWarnings("ReferenceEquality")
         long retainedBytes() {
             long bytes = 0;
             Iterator<Page> original = originals.iterator();

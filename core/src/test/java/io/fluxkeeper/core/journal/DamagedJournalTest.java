@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DamagedJournalTest {
     private static final int FILES = Integer.getInteger("damage.files", 200);
 
-    private enum Damage {
+    enum Damage {
         BIT {
             @Override
             void strike(FaultyFiles files, String name, int position, SplittableRandom random) {

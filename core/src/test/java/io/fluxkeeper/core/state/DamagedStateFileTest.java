@@ -39,7 +39,7 @@ class DamagedStateFileTest {
     @TempDir
     Path directory;
 
-    private enum Damage {
+    enum Damage {
         BIT {
             @Override
             byte[] strike(byte[] bytes, int position, SplittableRandom random) {

@@ -126,6 +126,7 @@ final class UndoHarness {
     }
 
     /** Returns the error code, or each path with its text or status. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<String> past(String path, PointInTime at, Identity who) {
         List<String> lines = new ArrayList<>();
         String after = null;

@@ -170,7 +170,7 @@ class SearchListTest {
                                 60,
                                 Unpooled.wrappedBuffer(NetUtil.createByteArrayFromIpAddressString(address))));
             }
-            ChannelFuture unused = context.writeAndFlush(response);
+            ChannelFuture _ = context.writeAndFlush(response);
         }
     }
 }

@@ -64,6 +64,7 @@ public record Address(String host, int port, List<InetAddress> ips, boolean shar
      * IPv6 address are paired, so that an unreachable family costs a connection only a head start. A pair need not lead to
      * the same peer; {@link #reversed} prefers the other one.
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<Address> peersAt(List<InetAddress> all) {
         if (all.isEmpty()) {
             return List.of(this);

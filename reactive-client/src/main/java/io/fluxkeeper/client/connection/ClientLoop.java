@@ -66,6 +66,7 @@ public final class ClientLoop implements Executor {
      * Picks another loop with the same clock, for work that must not queue behind this client's calls. A different
      * thread is not guaranteed: when called on an event loop thread, Reactor Netty always picks that thread.
      */
+    @SuppressWarnings("ReferenceEquality")
     public ClientLoop another() {
         EventLoop next = group.next();
         return new ClientLoop(shared, group, next == events ? group.next() : next, givenTimer);
@@ -161,6 +162,7 @@ public final class ClientLoop implements Executor {
     private record SharedNames(LoopResources loops, HostResolver names) {
         private static @Nullable SharedNames last;
 
+        @SuppressWarnings("ReferenceEquality")
         static synchronized HostResolver of(LoopResources loops) {
             SharedNames known = last;
             if (known == null || known.loops != loops) {

@@ -87,6 +87,7 @@ final class CallList {
      * Removes each call that is in the list now and passes it to the action. Calls that the action adds stay in the
      * list.
      */
+    @SuppressWarnings("ReferenceEquality")
     void drain(Consumer<ClientCall<?>> action) {
         ClientCall<?> end = last;
         ClientCall<?> operation = null;

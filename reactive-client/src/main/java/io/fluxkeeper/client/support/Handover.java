@@ -38,6 +38,7 @@ public final class Handover {
     }
 
     /** Runs {@code free} if the subscriber drops the resource or cancels, unless it cancels in order to accept the resource. */
+    @SuppressWarnings("ReferenceEquality")
     public static <T> Mono<T> freeOnCancel(Mono<T> resource, Runnable free) {
         return new Mono<>() {
             @Override
@@ -62,6 +63,7 @@ public final class Handover {
         };
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void dropped(Object value) {
         Emission emission = CURRENT.get();
         if (emission != null && emission.resource == value) {

@@ -78,7 +78,7 @@ final class AdminConnections {
         clients.add(client);
         channel.attr(KEY).set(client);
         channel.pipeline().addAfter(NettyPipeline.HttpCodec, "fluxkeeper.admin", client);
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> {
+        ChannelFuture _ = channel.closeFuture().addListener(closed -> {
             clients.remove(client);
             client.cancelDeadline();
         });
@@ -232,7 +232,7 @@ final class AdminConnections {
             enforceBudget(this);
             ChannelPromise sent = context.newPromise();
             // Update the counts before the caller's listeners run, since those may start the next request.
-            ChannelFuture unused = context.write(message, sent).addListener(done -> {
+            ChannelFuture _ = context.write(message, sent).addListener(done -> {
                 unsentBytes -= bytes;
                 if (last) {
                     responseSent();
@@ -255,7 +255,7 @@ final class AdminConnections {
         void close(String reason) {
             LOG.debug("closing the admin connection of {}: {}", address, reason);
             clients.remove(this);
-            ChannelFuture unused = channel.close();
+            ChannelFuture _ = channel.close();
         }
     }
 }

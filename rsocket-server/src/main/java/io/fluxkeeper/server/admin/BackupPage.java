@@ -212,6 +212,7 @@ public final class BackupPage implements AdminEndpoint {
                     .doOnCancel(() -> release("cancelled by the client"));
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void next(SynchronousSink<byte[]> sink) {
             StateStore.Pin from = pin;
             Iterator<StateChunk> left = chunks;
@@ -230,6 +231,7 @@ public final class BackupPage implements AdminEndpoint {
         }
 
         /** Called from any thread, before the client learns of the end. The next backup's tasks follow this one's last. */
+        @SuppressWarnings("ReferenceEquality")
         void release(String how) {
             if (ended.getAndSet(true)) {
                 return;

@@ -117,6 +117,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
                     || System.nanoTime() - until > 0;
         }
 
+        @SuppressWarnings("MixedMutabilityReturnType")
         private List<PendingListing> scan(PendingListing listing, ServerReply.Listed listed) {
             List<PendingListing> next = new ArrayList<>();
             for (ListedChild child : listed.children()) {

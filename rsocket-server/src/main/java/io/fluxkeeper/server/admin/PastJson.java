@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class PastJson {
     private PastJson() {}
 
-    /** Formats a point as {@link AdminRequest#pointInTime} parses it. */
+    /** Formats a point as {@link PastPage#pointInTime} parses it. */
     static String point(PointInTime at) {
         Zxid zxid = at.zxid();
         return zxid == null

@@ -47,7 +47,7 @@ public final class SamplesPage implements AdminEndpoint {
     /** Creates the endpoint, which then samples the metrics periodically until the event loop is shut down. */
     public static SamplesPage start(PrometheusExporter metrics, ScheduledExecutorService loop) {
         SamplesPage page = new SamplesPage(metrics.exported());
-        var unused = loop.scheduleWithFixedDelay(
+        var _ = loop.scheduleWithFixedDelay(
                 page::sample, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return page;
     }

@@ -183,7 +183,7 @@ public final class LogThread implements WorkerThread.Work {
     @Override
     public void end() {
         for (int left = lines.size(); left > 0; left -= LINES_PER_BATCH) {
-            long unused = runOnce();
+            long _ = runOnce();
         }
         reportDropped(true);
     }

@@ -76,7 +76,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         if (channel.remoteAddress() instanceof InetSocketAddress remote) {
             services.front().load().refused("fluxkeeper", remote);
         }
-        ChannelFuture unused = channel.close();
+        ChannelFuture _ = channel.close();
     }
 
     /** Returns the channel's handshake, or null if the channel was rejected. */

@@ -77,7 +77,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
      */
     private static void sendPong(ChannelHandlerContext context, PingWebSocketFrame ping) {
         if (context.channel().isWritable()) {
-            ChannelFuture unused = context.writeAndFlush(new PongWebSocketFrame(ping.content()));
+            ChannelFuture _ = context.writeAndFlush(new PongWebSocketFrame(ping.content()));
         } else {
             ping.release();
         }

@@ -42,6 +42,7 @@ final class MessageEncoder {
      *
      * @return null for a large item, which would gain nothing and be copied once more
      */
+    @SuppressWarnings("ReferenceEquality")
     @Nullable BinaryWriter encodeCompact(WatchItem item) {
         if (item != lastCompact) {
             if (ItemSize.of(List.of(item)) > CACHED_BYTES_MAX) {
@@ -70,6 +71,7 @@ final class MessageEncoder {
     }
 
     /** Like {@link #encode}, but reuses the previous result if this encoder has just encoded the same item instance. */
+    @SuppressWarnings("ReferenceEquality")
     Payload encodeShared(WatchItem item, ApiCodec codec, ByteBufAllocator allocator) {
         if (item == last && codec == lastCodec) {
             return ByteBufPayload.create(allocator.ioBuffer(lastBytes.length).writeBytes(lastBytes));
@@ -83,6 +85,7 @@ final class MessageEncoder {
      * Like {@link #encodeShared}, but appends to the buffer. After a failure, the caller must discard the partial
      * output.
      */
+    @SuppressWarnings("ReferenceEquality")
     void encodeSharedTo(ByteBuf out, WatchItem item, ApiCodec codec) {
         if (item == last && codec == lastCodec) {
             out.writeBytes(lastBytes);

@@ -269,7 +269,7 @@ public final class Authenticator {
                     LogSanitizer.sanitize(user, LOGGED_CHARS_MAX));
             Refused refused = AuthErrors.noAuth("wrong user name, password or token");
             long wait = REFUSAL_NANOS_MIN - (System.nanoTime() - startNanos);
-            Future<?> unused =
+            Future<?> _ =
                     connection.channel().eventLoop().schedule(() -> then.accept(refused), wait, TimeUnit.NANOSECONDS);
         }
     }

@@ -156,11 +156,11 @@ public final class FrontPort implements ClientPort {
     /** Aborts a closing channel if its client has not read the last message within the grace period. */
     public static void abortAfter(Channel channel, Duration grace) {
         Future<?> abortTask = channel.eventLoop().schedule(() -> abort(channel), grace.toNanos(), TimeUnit.NANOSECONDS);
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> abortTask.cancel(false));
+        ChannelFuture _ = channel.closeFuture().addListener(closed -> abortTask.cancel(false));
     }
 
     private static void abort(Channel channel) {
-        ChannelFuture unused = channel.close();
+        ChannelFuture _ = channel.close();
     }
 
     private static Mono<Void> whenClosed(Channel channel) {

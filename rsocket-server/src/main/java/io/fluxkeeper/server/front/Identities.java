@@ -99,7 +99,7 @@ public final class Identities {
      */
     public void addCertificateSubject(@Nullable String subject) {
         if (subject != null) {
-            boolean unused = add(new Identity("x509", subject)); // a subject too long for any ACL is ignored
+            boolean _ = add(new Identity("x509", subject)); // a subject too long for any ACL is ignored
         }
     }
 

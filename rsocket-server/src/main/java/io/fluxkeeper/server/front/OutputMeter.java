@@ -123,7 +123,7 @@ public final class OutputMeter extends ChannelDuplexHandler {
         if (evicted.compareAndSet(false, true)) {
             account.evicted(reason);
             channel.eventLoop().execute(() -> {
-                ChannelFuture unused = channel.close();
+                ChannelFuture _ = channel.close();
             });
         }
     }
@@ -131,7 +131,7 @@ public final class OutputMeter extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         written += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-        ChannelFuture unused = context.write(message, promise);
+        ChannelFuture _ = context.write(message, promise);
     }
 
     @Override
@@ -182,7 +182,7 @@ public final class OutputMeter extends ChannelDuplexHandler {
     private void sampleLater() {
         if (!sampling) {
             sampling = true;
-            Future<?> unused = channel.eventLoop().schedule(this::sampleOnTimer, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> _ = channel.eventLoop().schedule(this::sampleOnTimer, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -226,7 +226,7 @@ public final class PartialFrameBudget {
         private void sampleLater() {
             if (!sampling) {
                 sampling = true;
-                Future<?> unused = channel.eventLoop().schedule(this::sample, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+                Future<?> _ = channel.eventLoop().schedule(this::sample, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
 

@@ -87,7 +87,7 @@ final class PasswordChecks {
         }
         int missing = PasswordHash.ITERATIONS - (hash == null ? 0 : hash.iterations());
         if (missing > 0) {
-            PasswordHash unused = PasswordHash.of(password, missing, DUMMY_HASH.salt());
+            PasswordHash _ = PasswordHash.of(password, missing, DUMMY_HASH.salt());
         }
         return false;
     }

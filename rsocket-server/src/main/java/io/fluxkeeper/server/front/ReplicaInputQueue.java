@@ -85,7 +85,7 @@ public final class ReplicaInputQueue {
     }
 
     private void scheduleRetry() {
-        Future<?> unused = loop.schedule(this::retryHeld, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> _ = loop.schedule(this::retryHeld, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void retryHeld() {

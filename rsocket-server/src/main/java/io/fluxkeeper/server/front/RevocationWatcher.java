@@ -173,7 +173,7 @@ final class RevocationWatcher implements FrontStream {
                 .findAny()
                 .map(FrontConnection::outbox)
                 .ifPresent(outbox -> outbox.add(() -> {
-                    Future<?> unused = outbox.loop().schedule(this::startWatching, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    Future<?> _ = outbox.loop().schedule(this::startWatching, RETRY_MILLIS, TimeUnit.MILLISECONDS);
                 }));
     }
 }

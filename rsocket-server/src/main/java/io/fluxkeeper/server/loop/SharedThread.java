@@ -47,7 +47,7 @@ public final class SharedThread implements ReplicaExecutor {
             thread.execute(iteration);
         } else {
             lastYieldNanos = now;
-            var unused = thread.schedule(iteration, 0, TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(iteration, 0, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -60,7 +60,7 @@ public final class SharedThread implements ReplicaExecutor {
 
     private void tickAndWait(Ticks started) {
         if (ticks == started) {
-            var unused = thread.schedule(() -> tickAndWait(started), started.tickWhenDue(), TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(() -> tickAndWait(started), started.tickWhenDue(), TimeUnit.NANOSECONDS);
         }
     }
 

@@ -180,7 +180,7 @@ final class PeerListener {
             if (!DialledAddress.format(own).equalsIgnoreCase(dialled)
                     && config.tls().verifyHost(channel, remotePeers.hostOf(peer)) == null) {
                 // The mailbox may drop this report when full. A caller without a link repeats it.
-                boolean unused = shared.mailbox().live(new ReplicaInput.Called(peer, dialled));
+                boolean _ = shared.mailbox().live(new ReplicaInput.Called(peer, dialled));
             }
         } catch (MalformedBytesException malformed) {
             log.debug("peer {} has sent an unreadable address", peer, malformed);
@@ -244,7 +244,7 @@ final class PeerListener {
         String host = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : null;
         boolean claims = ours == 0 || config.tls().verifyHost(channel, host) == null;
         // The mailbox may drop this report when full. The report is repeated when the caller reconnects.
-        boolean unused = shared.mailbox()
+        boolean _ = shared.mailbox()
                 .live(new ReplicaInput.ForeignPeer(new PeerId(caller.peer()), caller.ensembleId(), claims));
         return true;
     }

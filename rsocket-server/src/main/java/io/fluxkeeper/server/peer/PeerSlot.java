@@ -119,14 +119,14 @@ final class PeerSlot {
     void reportExclusion(String rejection) {
         Input.Excluded excluded = ExclusionNotice.parse(peer, rejection);
         if (excluded != null) {
-            boolean unused = mailbox.live(new ReplicaInput.Consensus(excluded));
+            boolean _ = mailbox.live(new ReplicaInput.Consensus(excluded));
         }
     }
 
     /** Reports that the other peer belongs to a different ensemble. */
     void reportForeignEnsemble(long ensembleId) {
         // The mailbox may drop this report when full. The report is repeated on the next connection attempt.
-        boolean unused = mailbox.live(new ReplicaInput.ForeignPeer(peer, ensembleId, false));
+        boolean _ = mailbox.live(new ReplicaInput.ForeignPeer(peer, ensembleId, false));
     }
 
     /** Called when a connection has closed, whether or not it ever came up. */

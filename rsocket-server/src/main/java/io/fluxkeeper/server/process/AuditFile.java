@@ -29,7 +29,7 @@ public final class AuditFile {
         System.setProperty(AUDIT, "on");
         System.setProperty(FILE, target.in(data).toString());
         try {
-            DiskFiles unused = new DiskFiles(data); // create the directory now; Logback would make it world-readable
+            DiskFiles _ = new DiskFiles(data); // create the directory now; Logback would make it world-readable
         } catch (IOException ignored) {
             // The error is not reported here, because starting the peer will fail with the same error.
             System.clearProperty(AUDIT);

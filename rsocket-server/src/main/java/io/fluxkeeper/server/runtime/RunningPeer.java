@@ -259,7 +259,7 @@ public final class RunningPeer implements ReplicaListener {
                 adminAddress);
 
         registerMeters(inputs, opened.stateSize());
-        var unused = serving.thenRun(() -> warnAboutMemory(opened.stateSize()));
+        var _ = serving.thenRun(() -> warnAboutMemory(opened.stateSize()));
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
         healthState.setWarningSupplier(opened.stateSize()::healthWarning);
@@ -364,7 +364,7 @@ public final class RunningPeer implements ReplicaListener {
                 .get()
                 .completeOnTimeout(null, config.shutdownTimeout().toMillis() / LAST_CHECK_SHARE, TimeUnit.MILLISECONDS)
                 .thenRun(() -> inputs.internal(new ReplicaInput.ShutDown()));
-        CompletableFuture<Void> unused = CompletableFuture.allOf(told, readyToStop)
+        CompletableFuture<Void> _ = CompletableFuture.allOf(told, readyToStop)
                 .completeOnTimeout(null, config.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .thenRun(() -> end(false));
     }
@@ -406,7 +406,7 @@ public final class RunningPeer implements ReplicaListener {
 
     private void end(boolean crash) {
         if (ending.compareAndSet(false, true)) {
-            CompletableFuture<Void> unused = closeAll(crash).whenComplete((done, ignored) -> closed());
+            CompletableFuture<Void> _ = closeAll(crash).whenComplete((done, ignored) -> closed());
         }
     }
 
@@ -497,7 +497,7 @@ public final class RunningPeer implements ReplicaListener {
      */
     private void becomeReady() {
         if (status.applied().equals(Zxid.ZERO)) {
-            CompletableFuture<Void> unused =
+            CompletableFuture<Void> _ =
                     serving.completeOnTimeout(null, FIRST_TRANSACTION_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } else {
             serving.complete(null);

@@ -140,7 +140,7 @@ public final class TakeOver {
         }
         SaslSettings sasl = config.sasl();
         if (sasl != null) {
-            SaslService unused = SaslService.of(sasl);
+            SaslService _ = SaslService.of(sasl);
         }
     }
 

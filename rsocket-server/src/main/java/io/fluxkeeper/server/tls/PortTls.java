@@ -200,7 +200,7 @@ public final class PortTls implements AutoCloseable {
             if (HandshakeFailures.reason(cause) == null) {
                 context.fireExceptionCaught(cause);
             } else {
-                ChannelFuture unused = context.close();
+                ChannelFuture _ = context.close();
             }
         }
     }

@@ -100,7 +100,7 @@ final class ConfigZnode implements Disposable {
         }
         int thisTry = ++attempts;
         submit(new ClientRequest.ListMembers(), thisTry);
-        Future<?> unused = loop.schedule(
+        Future<?> _ = loop.schedule(
                 () -> {
                     if (attempts == thisTry) {
                         register();
@@ -123,7 +123,7 @@ final class ConfigZnode implements Disposable {
     }
 
     private void submit(ClientRequest request, int thisTry) {
-        boolean unused = front.mailbox()
+        boolean _ = front.mailbox()
                 .client(new ReplicaInput.Requested(
                         number, new AttemptHandle(this, thisTry), request, NO_PASSWORD, List.of(Identity.SUPER)));
     }
@@ -177,7 +177,7 @@ final class ConfigZnode implements Disposable {
     private void onRegistered() {
         int last = attempts;
         attempts = -last; // ignore late replies to earlier attempts
-        Future<?> unused = loop.schedule(
+        Future<?> _ = loop.schedule(
                 () -> {
                     attempts = last;
                     register();

@@ -81,7 +81,7 @@ final class EventQueue implements UnsentEvents.Backlog {
         this.unsent = unsent;
         this.responsesWritten = responsesWritten;
         this.meter = meter;
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> drainLater());
+        ChannelFuture _ = channel.closeFuture().addListener(closed -> drainLater());
     }
 
     boolean isEmpty() {
@@ -176,7 +176,7 @@ final class EventQueue implements UnsentEvents.Backlog {
         Response response = (Response) entries.remove();
         int bytes = response.frame.readableBytes();
         responseBytes -= response.frame.capacity() + BUFFER_OVERHEAD_BYTES;
-        ChannelFuture unused = channel.write(response.frame, response.promise);
+        ChannelFuture _ = channel.write(response.frame, response.promise);
         return bytes;
     }
 
@@ -208,7 +208,7 @@ final class EventQueue implements UnsentEvents.Backlog {
         int bytes = chunk.readableBytes();
         long size = (long) chunk.capacity() + BUFFER_OVERHEAD_BYTES;
         bytesInFlight += size;
-        ChannelFuture unused = channel.write(chunk, promise).addListener(sent -> {
+        ChannelFuture _ = channel.write(chunk, promise).addListener(sent -> {
             bytesInFlight -= size;
             if (awaitsSocket) {
                 awaitsSocket = false;

@@ -65,6 +65,7 @@ final class JuteReader {
         return readList(this::readString);
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     <T> List<T> readList(Supplier<T> element) {
         int count = readInt();
         if (count == -1) {

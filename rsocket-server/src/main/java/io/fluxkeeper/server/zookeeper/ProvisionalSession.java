@@ -206,7 +206,7 @@ final class ProvisionalSession {
 
     private void later(long millis, Runnable task) {
         if (!loop.isShuttingDown()) {
-            Future<?> unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+            Future<?> _ = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -76,7 +76,7 @@ final class ResponseWriter {
     void answer(ByteBuf frame, ServerReply reply) {
         long size = ResponseSize.counted(reply);
         if (size == 0) {
-            ChannelFuture unused = write(frame);
+            ChannelFuture _ = write(frame);
             return;
         }
         int bytes = frame.readableBytes();
@@ -90,7 +90,7 @@ final class ResponseWriter {
     }
 
     private void releaseWhenSent(ChannelFuture written, int bytes, long size) {
-        ChannelFuture unused = written.addListener(sent -> {
+        ChannelFuture _ = written.addListener(sent -> {
             largeResponseBytes -= bytes;
             services.front().mailbox().internal(new ReplicaInput.ResponsesSent(connection, size));
             whenDrained.run();
@@ -145,12 +145,12 @@ final class ResponseWriter {
     private void closeAfter(ByteBuf last, Duration grace) {
         FrontPort.abortAfter(channel, grace);
         ChannelFuture written = events.isEmpty() ? channel.write(last) : events.addResponse(last);
-        ChannelFuture unused = written.addListener(ChannelFutureListener.CLOSE);
+        ChannelFuture _ = written.addListener(ChannelFutureListener.CLOSE);
         flushAll();
     }
 
     /** Closes the connection immediately, and discards unsent output. */
     void abort() {
-        ChannelFuture unused = channel.close();
+        ChannelFuture _ = channel.close();
     }
 }

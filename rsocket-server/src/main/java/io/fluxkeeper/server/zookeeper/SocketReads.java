@@ -32,6 +32,7 @@ final class SocketReads extends ChannelDuplexHandler {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message != Unpooled.EMPTY_BUFFER && !context.channel().config().isAutoRead()) {
             readingToEnd = true; // input arrived with auto-read off, so the client has half-closed

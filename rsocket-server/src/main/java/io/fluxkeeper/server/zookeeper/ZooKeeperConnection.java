@@ -522,7 +522,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         awaitsCapacity = true;
         if (!retryScheduled) {
             retryScheduled = true;
-            Future<?> unused = channel.eventLoop()
+            Future<?> _ = channel.eventLoop()
                     .schedule(
                             () -> {
                                 retryScheduled = false;

@@ -100,7 +100,7 @@ public final class ZooKeeperListener {
         if (refused != null) {
             refusals.log("Refused a ZooKeeper client at " + channel.remoteAddress() + ": " + refused);
             services.front().load().refused("zookeeper", (InetSocketAddress) channel.remoteAddress());
-            ChannelFuture unused = channel.close();
+            ChannelFuture _ = channel.close();
             return;
         }
         ZooKeeperConnection client = new ZooKeeperConnection(channel, services, ticket);

@@ -41,7 +41,7 @@ final class ChannelFrames extends ChannelInboundHandlerAdapter implements Duplex
     @Override
     public void sendFrame(int streamId, ByteBuf frame) {
         if (channel.isOpen()) {
-            ChannelFuture unused = channel.writeAndFlush(frame);
+            ChannelFuture _ = channel.writeAndFlush(frame);
         } else {
             frame.release();
         }

@@ -68,12 +68,12 @@ final class WireChannel extends AbstractChannel {
 
     /** Registers the channel with its event loop. Must be called in the owning process, before any frame arrives. */
     DuplexConnection begin() {
-        ChannelFuture unused = process.register(this);
+        ChannelFuture _ = process.register(this);
         return new ChannelFrames(this);
     }
 
     void hangUp() {
-        ChannelFuture unused = close();
+        ChannelFuture _ = close();
     }
 
     @Override

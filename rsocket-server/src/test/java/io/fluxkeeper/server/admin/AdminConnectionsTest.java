@@ -36,7 +36,7 @@ class AdminConnectionsTest {
     }
 
     private static EmbeddedChannel withUnsentResponse(EmbeddedChannel channel) {
-        ChannelFuture unused = channel.write(Unpooled.wrappedBuffer(MEBIBYTE));
+        ChannelFuture _ = channel.write(Unpooled.wrappedBuffer(MEBIBYTE));
         return channel;
     }
 

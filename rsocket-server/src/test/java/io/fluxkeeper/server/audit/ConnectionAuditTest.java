@@ -27,7 +27,7 @@ class ConnectionAuditTest {
             return !request.name().equals("read");
         }
 
-        /** One request in flight is enough for back-pressure. */
+        /* One request in flight is enough for back-pressure. */
         @Override
         protected long lineBytes(Request request) {
             return LogThread.BACKLOG_BYTES;

@@ -64,8 +64,7 @@ class UnsentBytesTest {
             channel.jammed = true;
             for (int i = 0; i < FRAMES; i++) {
                 unsent.queue(FRAME_BYTES);
-                ChannelFuture unused =
-                        channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[FRAMING_BYTES + FRAME_BYTES]));
+                ChannelFuture _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[FRAMING_BYTES + FRAME_BYTES]));
             }
             assertThat(channel.isWritable()).isTrue();
             assertThat(told).last().isEqualTo(true);

@@ -103,7 +103,7 @@ class RequestBudgetTest {
         };
         jammed.freezeTime();
         fill(budget.open(OutputMeter.install(jammed, 0, unread)), 300);
-        ChannelFuture unused = jammed.writeAndFlush(Unpooled.wrappedBuffer(new byte[100]));
+        ChannelFuture _ = jammed.writeAndFlush(Unpooled.wrappedBuffer(new byte[100]));
         fill(connect(), 300);
         RequestBudget.ConnectionShare victim = connect();
 

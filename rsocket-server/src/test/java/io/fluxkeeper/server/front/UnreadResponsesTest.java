@@ -37,7 +37,7 @@ class UnreadResponsesTest {
 
         void send(int frames, int bytes) {
             for (int i = 0; i < frames; i++) {
-                ChannelFuture unused = writeAndFlush(Unpooled.wrappedBuffer(new byte[bytes]));
+                ChannelFuture _ = writeAndFlush(Unpooled.wrappedBuffer(new byte[bytes]));
             }
         }
 
@@ -90,7 +90,7 @@ class UnreadResponsesTest {
         Client stalled = connect();
         for (int i = 0; i < 500; i++) {
             ByteBuf frame = pool.directBuffer(4_096).writeZero(10);
-            ChannelFuture unused = stalled.writeAndFlush(BacklogBuffers.forQueueing(frame, stalled.alloc()));
+            ChannelFuture _ = stalled.writeAndFlush(BacklogBuffers.forQueueing(frame, stalled.alloc()));
             // The responses to other clients use up the rest of the chunk.
             Stream.generate(() -> pool.directBuffer(4_096)).limit(31).toList().forEach(ByteBuf::release);
         }

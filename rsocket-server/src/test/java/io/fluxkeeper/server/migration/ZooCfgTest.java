@@ -13,6 +13,7 @@ import io.fluxkeeper.server.tool.Tools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +123,8 @@ class ZooCfgTest {
     @ParameterizedTest
     @ValueSource(strings = {"ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM"})
     void otherEncodingsAreRead(String encoding) throws IOException {
-        Path file = Files.write(directory.resolve("zoo.cfg"), "# Zürich\nclientPort=2182\n".getBytes(encoding));
+        Path file = Files.write(
+                directory.resolve("zoo.cfg"), "# Zürich\nclientPort=2182\n".getBytes(Charset.forName(encoding)));
         assertThat(config(converted(file)).zooKeeper().port()).isEqualTo(2182);
     }
 

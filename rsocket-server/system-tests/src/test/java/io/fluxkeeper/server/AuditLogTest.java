@@ -207,7 +207,7 @@ class AuditLogTest {
             @Override
             protected void append(ILoggingEvent event) {
                 try {
-                    boolean unused = fast.await(1, TimeUnit.SECONDS); // slow, but not slow enough to count as hung
+                    boolean _ = fast.await(1, TimeUnit.SECONDS); // slow, but not slow enough to count as hung
                 } catch (InterruptedException nobodyInterruptsIt) {
                     throw new AssertionError(nobodyInterruptsIt);
                 }

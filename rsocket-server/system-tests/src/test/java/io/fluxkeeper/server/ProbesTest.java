@@ -85,7 +85,7 @@ class ProbesTest {
 
         Kubelet(EmbeddedEnsemble ensemble) {
             this.ensemble = ensemble;
-            Future<?> unused = timer.scheduleAtFixedRate(this::probeAll, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            Future<?> _ = timer.scheduleAtFixedRate(this::probeAll, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         private void probeAll() {

@@ -66,6 +66,7 @@ public final class OperationCodec {
     }
 
     /** @throws IllegalArgumentException if a path is invalid */
+    @SuppressWarnings("MixedMutabilityReturnType")
     public static List<Operation> readOperations(BinaryReader in) {
         int count = in.readCount(OPERATION_BYTES_MIN);
         if (count == 0) {

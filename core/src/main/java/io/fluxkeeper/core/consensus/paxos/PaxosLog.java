@@ -334,6 +334,7 @@ final class PaxosLog implements BroadcastLog {
     }
 
     /** The decided or accepted values after {@code position}, up to {@link #runEnd}; null if they have been trimmed, or if an unsafe recovery has skipped slots in between. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     @Nullable List<Value> valuesAfter(Zxid position, long bytesMax) {
         if (decided().isAfter(position)) {
             if (history.chainAt(position).isEmpty() || skipsSlotsAfter(position)) {

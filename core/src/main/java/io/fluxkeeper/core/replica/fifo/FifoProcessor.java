@@ -91,6 +91,7 @@ public final class FifoProcessor
 
     // Incoming requests.
 
+    @SuppressWarnings("ReferenceEquality")
     public void requested(ReplicaInput.FifoRequested input) {
         FifoQueue queue =
                 queues.computeIfAbsent(input.connection(), connection -> new FifoQueue(connection, this::answered));

@@ -93,6 +93,7 @@ final class LockGrants {
         }
 
         @Override
+        @SuppressWarnings("MixedMutabilityReturnType")
         List<ZnodePath> findNodes() {
             List<ZnodePath> found = new ArrayList<>(1);
             for (RecipeRequest.Target lock : locks) {

@@ -71,6 +71,7 @@ final class PendingWrites {
     }
 
     /** All requests with that session and cxid, newest first. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<PendingWrite> of(SessionId session, long cxid) {
         TreeMap<Long, PendingWrite> of = bySession.get(session);
         PendingWrite newest = of == null ? null : of.get(cxid);

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.consensus.everyorder;
 /** The rules in which Zab and Multi-Paxos differ. */
 enum Algorithm {
     ZAB {
-        /**
+        /*
          * Two candidates may try the same epoch, but a promise counts for only one. An epoch is available once the one
          * before it has been tried.
          */
@@ -17,7 +17,7 @@ enum Algorithm {
             return stood | stood + 1;
         }
 
-        /** A candidate yields to a peer with a more recent log. */
+        /* A candidate yields to a peer with a more recent log. */
         @Override
         boolean givesWay(Peer candidate, Peer asked) {
             return asked.current() > candidate.current()
@@ -70,13 +70,13 @@ enum Algorithm {
             return false;
         }
 
-        /** Unused in Multi-Paxos, where each accepted value carries its own ballot. */
+        /* Unused in Multi-Paxos, where each accepted value carries its own ballot. */
         @Override
         int current(int ballot) {
             return 0;
         }
 
-        /** For each slot, picks the value with the highest ballot. */
+        /* For each slot, picks the value with the highest ballot. */
         @Override
         int learn(int known, int reported) {
             int best = known;
@@ -98,7 +98,7 @@ enum Algorithm {
             return proposed;
         }
 
-        /** Values accepted in slots beyond the proposed ones are kept. */
+        /* Values accepted in slots beyond the proposed ones are kept. */
         @Override
         int accept(int held, int proposed) {
             int replaced = (1 << 8 * PackedLog.length(proposed)) - 1;

@@ -23,6 +23,7 @@ final class LoadTables {
 
     private LoadTables() {}
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<String> lines(LoadRanking ranking) {
         List<Load> reports = ranking.peers().stream().map(Row::report).toList();
         if (reports.isEmpty()) {

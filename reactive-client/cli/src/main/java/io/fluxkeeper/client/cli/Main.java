@@ -29,7 +29,7 @@ public final class Main {
         AtomicBoolean ending = new AtomicBoolean();
         CountDownLatch ended = new CountDownLatch(1);
         AtomicBoolean interrupted = new AtomicBoolean();
-        Runnable unused = Signals.handle("INT", () -> {
+        Runnable _ = Signals.handle("INT", () -> {
             interrupted.set(true);
             System.exit(Interruption.EXIT_CODE);
         });

@@ -81,7 +81,7 @@ record MirroredFile(Path name) {
             if (model != null && (exact || Files.isReadable(model))) {
                 // Copying is Java's only way to carry a POSIX ACL or a security label.
                 Files.copy(model, next, StandardCopyOption.COPY_ATTRIBUTES);
-                boolean unused = next.toFile().setWritable(true);
+                boolean _ = next.toFile().setWritable(true);
             }
             try (FileChannel out = FileChannel.open(
                     next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {

@@ -148,7 +148,7 @@ final class ShellCommand extends ServiceCommand {
     }
 
     /** Whether the command reads from the terminal of this process. */
-    @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal
+    @SuppressWarnings({"SystemConsoleNull", "ReferenceEquality"}) // System.console() is null without a terminal
     static boolean isTerminal(Console console) {
         return console.in() == System.in && System.console() != null;
     }

@@ -41,6 +41,7 @@ final class ShellCompleter implements Completer {
      *
      * @param top the top-level command, which receives the options among the earlier words
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<String> suggest(CommandEnvironment top, List<String> before, String word) {
         CommandLine parser = Cli.commandLine(top, top.console());
         parser.getCommandSpec().parser().collectErrors(true);

@@ -19,6 +19,7 @@ record ZnodeDiff(PastEntry entry, @Nullable PastZnode now) {
     /** How much of the equal beginning of two long values is shown before their first difference. */
     private static final int CONTEXT_BYTES = 30;
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<String> lines() {
         PastZnode then = entry.then();
         String title = String.format("%-7s %s", change(), entry.path());

@@ -15,7 +15,7 @@ final class RefusingPorts {
 
     /** The same index always gives the same address. */
     static String address(int index) {
-        return "127.0.0.1:" + BOUND.computeIfAbsent(index, unused -> bind()).getLocalPort();
+        return "127.0.0.1:" + BOUND.computeIfAbsent(index, _ -> bind()).getLocalPort();
     }
 
     private static Socket bind() {

@@ -40,12 +40,14 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
     }
 
     /** Reads the data of the znode itself from an observed copy. */
+    @SuppressWarnings("ReferenceEquality")
     T readObserved(SortedMap<ZnodePath, byte[]> znodes) {
         znodes.forEach(this::requireIntact);
         byte[] data = znodes.get(path);
         return read(data == ObservedData.NO_DATA ? null : data);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void requireIntact(ZnodePath znode, byte[] data) {
         if (data == ObservedData.DAMAGED) {
             throw new InvalidSettingException(path.value(), "has damaged data at " + znode, null);

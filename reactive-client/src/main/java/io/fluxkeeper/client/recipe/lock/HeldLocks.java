@@ -113,6 +113,7 @@ record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
         return null;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private Set<Grant> grantsOf(FluxkeeperClient client) {
         Set<Grant> grants = new LinkedHashSet<>();
         for (HeldLocks at = this; at != null; at = at.outer) {

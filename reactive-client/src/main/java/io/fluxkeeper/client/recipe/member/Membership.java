@@ -178,6 +178,7 @@ public final class Membership implements AutoCloseable {
      * Creates the znode and emits a zxid at which it exists. Data that was set while the member had no znode is first
      * checked here, and must not keep the member out of the group.
      */
+    @SuppressWarnings("ReferenceEquality")
     private Mono<Zxid> create(FluxkeeperClient sessionClient, SessionId id) {
         return createWith(sessionClient, data)
                 .onErrorResume(Membership::isRejection, rejection -> {
@@ -213,6 +214,7 @@ public final class Membership implements AutoCloseable {
     }
 
     /** Restores the last data that the service accepted, unless a later update has replaced the rejected data. */
+    @SuppressWarnings("ReferenceEquality")
     private void revertData(byte @Nullable [] rejected, Throwable rejection) {
         AcceptedData before = lastAccepted;
         if (before != null && rejected == data) {

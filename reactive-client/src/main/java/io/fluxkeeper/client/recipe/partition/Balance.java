@@ -69,7 +69,7 @@ final class Balance {
                 Comparator.comparing(id -> !hasMoreThan(id, quotas.getOrDefault(id, 0)));
         remainders.keySet().stream()
                 .sorted(currentHoldersFirst
-                        .thenComparing(id -> -remainders.getOrDefault(id, 0L))
+                        .thenComparingLong(id -> -remainders.getOrDefault(id, 0L))
                         .thenComparing(Comparator.naturalOrder()))
                 .limit(spare)
                 .toList()

@@ -65,6 +65,7 @@ final class LeaseAlarms {
         return !sinks.isEmpty() || !take(key, sinks).isEmpty();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private synchronized List<MonoSink<Void>> take(Key key, Set<MonoSink<Void>> sinks) {
         waiting.computeIfPresent(key, (same, current) -> current == sinks ? null : current);
         return List.copyOf(sinks);

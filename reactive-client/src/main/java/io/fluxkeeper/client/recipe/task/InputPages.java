@@ -86,6 +86,7 @@ record InputPages<I>(Run run, TypedCodec<I> codec) {
     }
 
     /** Returns the exact bytes of a JSON array's elements; none if the page is not such an array. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     private static List<byte[]> elementsOf(byte[] page) {
         List<byte[]> elements = new ArrayList<>();
         try (JsonParser parser = JSON.createParser(page)) {

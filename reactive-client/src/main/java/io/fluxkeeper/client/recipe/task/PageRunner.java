@@ -100,7 +100,7 @@ final class PageRunner {
         Integer task = IntStream.range(first, first + inputs.size())
                 .filter(each -> !state.isOver(each))
                 .boxed()
-                .min(Comparator.comparing(state::failuresOf))
+                .min(Comparator.comparingInt(state::failuresOf))
                 .orElse(null);
         if (task == null || leaving) {
             return Mono.just(false);

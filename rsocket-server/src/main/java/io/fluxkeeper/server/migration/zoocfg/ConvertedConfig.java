@@ -27,7 +27,7 @@ final class ConvertedConfig {
 
     static boolean accepts(ConfigKey<?> key, String value) {
         try {
-            Object unused = key.parser().apply(value);
+            Object _ = key.parser().apply(value);
             return true;
         } catch (IllegalArgumentException invalid) {
             return false;

@@ -26,6 +26,7 @@ final class OlderClient {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void lockAfterExpiry(CuratorFramework curator) throws Exception {
         // Curator reads /zookeeper/config in the background, and gives no sign when it finds nothing there.
         Thread.sleep(1_500);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The admin port behind nginx with its default proxy settings. */
 @Tag("slow")
 class ReverseProxyIT extends Installation {
+    @SuppressWarnings("InlineFormatString") // too long for the test
     private static final String NGINX = """
             daemon off;
             master_process off;

@@ -52,7 +52,7 @@ class WorkTest {
     @AutoClose
     private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
 
-    private interface Recipe {
+    interface Recipe {
         Flux<?> run(FluxkeeperClient client, String path, Mono<String> work);
     }
 

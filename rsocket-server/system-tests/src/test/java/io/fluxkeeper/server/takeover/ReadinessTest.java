@@ -95,7 +95,7 @@ class ReadinessTest {
                 Files.move(site.files(id), directory.resolve("old-" + id));
                 Files.createDirectory(site.files(id));
                 site.write(id, ZXID - 1, new DataTree(), Map.of());
-                Future<ServerConfig> unused = site.standBy(id, site.takeOver(id));
+                Future<ServerConfig> _ = site.standBy(id, site.takeOver(id));
             }
             site.awaitStatus("not ready: no peer has seen ZooKeeper running and ready");
             assertNobodyFencesAfterTheStop(site);

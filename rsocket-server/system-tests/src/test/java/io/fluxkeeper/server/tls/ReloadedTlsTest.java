@@ -24,6 +24,7 @@ class ReloadedTlsTest {
     Path directory;
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void newFilesTakeEffectOnceCertificateAndKeyMatch() throws Exception {
         TestCertificates certificates = new TestCertificates(directory);
         Path first = certificates.of("first");

@@ -203,7 +203,7 @@ final class RandomChanges {
         PastModel.Copy past = model.copies.get(copy);
         Mono<Revert> preview = anna.asOf(past.zxid()).previewRevert(top.value(), reopen);
         Map<ZnodePath, String> expected =
-                model.reverted(copy, top, reopen ? null : Comparator.comparing(ACLS::indexOf));
+                model.reverted(copy, top, reopen ? null : Comparator.comparingInt(ACLS::indexOf));
         PastModel.Node parent = model.tree.get(top.parent());
         if (anna.pastReach(top.value()).as(waiter::await).zxid().isAfter(past.zxid())
                 && !preview.map(any -> true)

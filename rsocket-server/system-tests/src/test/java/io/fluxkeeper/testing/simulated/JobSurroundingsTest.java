@@ -90,7 +90,7 @@ class JobSurroundingsTest {
 
     @Test
     void aJobQueuesItsSuccessorOnlyWhenItCommits() {
-        simulate((ensemble, unused) -> {
+        simulate((ensemble, _) -> {
             FluxkeeperClient client = ensemble.start("a", options -> options.root("/app"), own -> Mono.never())
                     .client();
             SharedQueue<String> next = SharedQueue.of("/next", String.class).capacity(1);

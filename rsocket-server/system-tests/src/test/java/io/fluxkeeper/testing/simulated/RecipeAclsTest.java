@@ -38,7 +38,7 @@ import reactor.core.publisher.Mono;
 class RecipeAclsTest {
     private static final Identity AUTHENTICATED = new Identity("auth", "");
 
-    private record Use(String name, Function<FluxkeeperClient, Publisher<?>> start) {}
+    record Use(String name, Function<FluxkeeperClient, Publisher<?>> start) {}
 
     static Stream<Use> uses() {
         return Stream.of(

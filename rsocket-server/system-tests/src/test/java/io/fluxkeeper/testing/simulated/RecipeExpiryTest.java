@@ -35,7 +35,7 @@ class RecipeExpiryTest {
     private static final Duration LONG_PAUSE = SimulatedEnsemble.SESSION_TIMEOUT.plusMillis(500);
 
     /** A program that completes once the recipe has worked. */
-    private interface Recipe {
+    interface Recipe {
         /** @param other a client whose session does not expire */
         Publisher<?> run(FluxkeeperClient client, String path, FluxkeeperClient other);
     }

@@ -73,7 +73,7 @@ class RecipePermissionsTest {
         });
     }
 
-    private record Call(String name, String path, int denied, Function<FluxkeeperClient, Publisher<?>> start) {}
+    record Call(String name, String path, int denied, Function<FluxkeeperClient, Publisher<?>> start) {}
 
     static Stream<Call> calls() {
         Function<FluxkeeperClient, Publisher<?>> work =

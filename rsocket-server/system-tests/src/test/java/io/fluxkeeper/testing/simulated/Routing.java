@@ -33,7 +33,7 @@ final class Routing {
     Routing(SimulatedEnsemble ensemble) {
         this.ensemble = ensemble;
         ensemble.peers().forEach(peer -> route(Operator.addressOf(ensemble, peer), ensemble.hosts(), peer));
-        Disposable unused = SimulatedHost.use(Host::new);
+        Disposable _ = SimulatedHost.use(Host::new);
     }
 
     void name(String name, String... ips) {

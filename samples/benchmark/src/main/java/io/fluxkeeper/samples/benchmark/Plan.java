@@ -24,6 +24,7 @@ final class Plan {
      *
      * @throws ParameterException if the plan is unreadable or invalid
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<Options> stages(Options options) {
         Path file = options.plan;
         if (file == null) {

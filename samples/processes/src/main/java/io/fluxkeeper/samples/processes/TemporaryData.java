@@ -25,7 +25,7 @@ final class TemporaryData {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** Ignores missing files, since a journal segment may be renamed or deleted during the walk. */
+            /* Ignores missing files, since a journal segment may be renamed or deleted during the walk. */
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
                 if (failure instanceof NoSuchFileException) {

@@ -73,6 +73,7 @@ public final class WordCount {
         }
     }
 
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal
     private static boolean isTerminal() {
         Console console = System.console();
         return console != null && console.isTerminal();

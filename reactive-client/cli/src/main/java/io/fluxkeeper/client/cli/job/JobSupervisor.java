@@ -121,7 +121,7 @@ public final class JobSupervisor {
         ProcessHandle self = ProcessHandle.current();
         boolean hadTerminal = ProcFiles.areAvailable() ? ProcFiles.hasTerminal(self) : System.console() != null;
         for (String signal : NOTIFICATIONS) {
-            Runnable unused = Signals.handle(signal, () -> {
+            Runnable _ = Signals.handle(signal, () -> {
                 if (signal.equals("HUP") && hadTerminal && !ProcFiles.hasTerminal(self)) {
                     System.exit(HANG_UP_EXIT_CODE);
                 }
@@ -151,7 +151,7 @@ public final class JobSupervisor {
                 return new Ending(0, true, false, List.of());
             }
             Job job = new Job(program, marker, subreaper);
-            CompletableFuture<?> unused = job.main().onExit().thenRun(() -> events.offer(WAKE_UP));
+            CompletableFuture<?> _ = job.main().onExit().thenRun(() -> events.offer(WAKE_UP));
             try {
                 return supervise(job, lossGraceMax);
             } catch (RuntimeException | Error defect) {

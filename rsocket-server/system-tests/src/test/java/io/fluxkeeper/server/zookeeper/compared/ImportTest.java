@@ -127,7 +127,7 @@ class ImportTest {
         Path log;
         try (Stream<Path> all = Files.list(files)) {
             log = all.filter(file -> file.getFileName().toString().startsWith("log."))
-                    .max(Comparator.comparing(
+                    .max(Comparator.comparingLong(
                             file -> Long.parseLong(file.getFileName().toString().substring("log.".length()), 16)))
                     .orElseThrow();
         }

@@ -316,7 +316,7 @@ class TakingOver {
                             CuratorFrameworkFactory.newClient(site.addresses(Port.PLAIN), new RetryForever(100));
                     clients.add(curator);
                     curator.start();
-                    Future<?> unused = threads.submit(() -> {
+                    Future<?> _ = threads.submit(() -> {
                         InterProcessMutex lock = new InterProcessMutex(curator, "/lock");
                         lock.acquire();
                         holders.add(number);
