@@ -2,10 +2,20 @@
 # Finds Java and chooses its options. Sourced with $home set to the installation. Must run in macOS's bash 3.2.
 : "${home:?}"
 
-java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-if ! command -v "$java" > /dev/null; then
-  echo "fluxkeeper: cannot find $java; install Java 17 or later, or set JAVA_HOME to its directory" >&2
+JAVA_VERSION_MIN=25
+
+no_java() {
+  echo "fluxkeeper: $1; install Java $JAVA_VERSION_MIN or later, or set JAVA_HOME to its directory" >&2
   exit 127
+}
+
+java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+java_path=$(command -v "$java") || no_java "cannot find $java"
+# Starting the JVM to ask for its version would be slow. Without this file, an old one reports an unsupported class version.
+release=$(readlink -f "$java_path" 2> /dev/null) || release=$java_path
+release=${release%/bin/java}/release
+if [[ -r $release && $(< "$release") =~ JAVA_VERSION=\"(1[.])?([0-9]+) ]] && ((BASH_REMATCH[2] < JAVA_VERSION_MIN)); then
+  no_java "$java_path is Java ${BASH_REMATCH[2]}"
 fi
 
 MIB=$((1024 * 1024))

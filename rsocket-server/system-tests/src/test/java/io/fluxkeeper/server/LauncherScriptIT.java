@@ -192,6 +192,17 @@ class LauncherScriptIT {
         assertThat(cache.resolve("new")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1.8.0_402, 8", "17.0.12, 17", "24, 24"})
+    void anOldJavaIsRefusedWithTheVersionThatIsNeeded(String version, int feature) throws IOException {
+        Files.writeString(home.resolve("release"), "IMPLEMENTOR=\"any\"\nJAVA_VERSION=\"" + version + "\"\n");
+
+        ChildProcess.Result result = cached().run();
+
+        assertThat(result.code()).isEqualTo(127);
+        assertThat(result.toString()).contains("is Java " + feature + "; install Java 25 or later");
+    }
+
     private Launcher launcher(String command) {
         return Launcher.command("bash", home.resolve("bin/fluxkeeper"), command)
                 .directory(temporary)

@@ -76,26 +76,19 @@ class PackageIT {
     @Test
     @Timeout(300)
     void launcherUsesTheClassDataSharingArchive() throws Exception {
-        Path withoutSpace = temporary.resolve("without-space");
-        run(Launcher.command("cp", "-pR", unpacked, withoutSpace));
-
-        assertArchived(withoutSpace, ".Main");
-        assertArchived(unpacked, "java.lang.Object"); // Java 17 archives no jar that has a space in its path
-    }
-
-    private void assertArchived(Path home, String className) throws Exception {
-        assertThat(run(command(temporary, home.resolve("bin/archive-classes")))).isEmpty();
+        assertThat(run(command(temporary, unpacked.resolve("bin/archive-classes"))))
+                .isEmpty();
 
         // Without a peer's flag, `server --version` counts as a tool, which gets no -Xlog.
         for (String[] command : new String[][] {{"--version"}, {"server", "--id=1", "--version"}}) {
-            Launcher strict = command(temporary, home.resolve("bin/fluxkeeper"), List.of(command));
+            Launcher strict = command(temporary, unpacked.resolve("bin/fluxkeeper"), List.of(command));
             for (String options : List.of("FLUXKEEPER_OPTS", "FLUXKEEPER_SERVER_OPTS")) {
                 strict.environment(options, "-Xmx512m -Xshare:on -Xlog:class+load:file=classes.log");
             }
             assertThat(run(strict)).startsWith("fluxkeeper ").hasLineCount(1);
-            assertThat(temporary.resolve("classes.log")).content().contains(className + " source: shared objects file");
+            assertThat(temporary.resolve("classes.log")).content().contains(".Main source: shared objects file");
         }
-        try (Stream<Path> archives = Files.list(home.resolve("lib"))) {
+        try (Stream<Path> archives = Files.list(unpacked.resolve("lib"))) {
             assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))
                     .hasSize(2);
         }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param condition null if nothing is overwritten. A create fails by itself if the znode exists
  * @param operations without their data; see {@link #withData}
  * @param value what the create or set among them writes; null if there is neither
- * @hidden This record is not public API.
  */
 public record RevertWrite(
         ZnodePath path,

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * While that znode does not exist, the members are the peers in {@code --ensemble}.
  *
  * @param peers the members by id; at least one must be a voter
- * @hidden This record is not public API. The POM includes it in the Javadoc build only because JDK 17's javadoc fails
- *     on the nested types of an excluded record.
  */
 public record MemberList(SortedMap<PeerId, Member> peers) {
     public static final String PATH = "/zookeeper/members";

@@ -78,9 +78,7 @@ final class Pem {
     private static byte[] decrypt(Path file, byte[] content, char[] password) {
         try {
             EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(content);
-            // For a PBES2 key, Java 17 reports only "PBES2" as the algorithm. The cipher's name is in the parameters.
-            String algorithm =
-                    info.getAlgName().equals("PBES2") ? String.valueOf(info.getAlgParameters()) : info.getAlgName();
+            String algorithm = info.getAlgName();
             Cipher cipher = Cipher.getInstance(algorithm);
             cipher.init(
                     Cipher.DECRYPT_MODE,
