@@ -33,7 +33,7 @@ public final class HandshakeFailures {
             return "the remote certificate is not valid yet: " + message;
         } else if (root instanceof CertPathBuilderException || root instanceof SignatureException) {
             return "the remote certificate is not issued by a trusted CA: " + message;
-        } else if (message.matches("Empty.* certificate chain")) {
+        } else if (message.matches(".*Empty.* certificate chain")) {
             return "the remote end presented no certificate from a trusted CA";
         } else if (message.matches(".*Received fatal alert: .*(certificate|unknown_ca).*")) {
             return "the remote end rejected this peer's certificate: " + message;
