@@ -255,7 +255,7 @@
         <spring-cloud-zookeeper.version>5.1.1</spring-cloud-zookeeper.version>
         <logback.version>1.6.8</logback.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <shedlock.version>7.10.1</shedlock.version>
+        <shedlock.version>7.12.0</shedlock.version>
         <maven.test.dependency.excludes />
       </properties>
     </profile>

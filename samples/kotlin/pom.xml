@@ -28,7 +28,7 @@
       <dependency>
         <groupId>org.jetbrains</groupId>
         <artifactId>annotations</artifactId>
-        <version>23.0.0</version>
+        <version>26.1.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -16,7 +16,7 @@
     <dependency>
       <groupId>org.apache.solr</groupId>
       <artifactId>solr-core</artifactId>
-      <version>9.10.1</version>
+      <version>9.11.0</version>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>
