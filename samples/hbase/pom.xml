@@ -35,7 +35,7 @@
     <dependency>
       <groupId>org.apache.hbase</groupId>
       <artifactId>hbase-shaded-client</artifactId>
-      <version>2.6.4-hadoop3</version>
+      <version>3.0.1</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -46,6 +46,8 @@ final class Numbers implements AutoCloseable {
     static Numbers create(String zooKeeper) throws IOException {
         Configuration settings = HBaseConfiguration.create();
         settings.set("hbase.zookeeper.quorum", zooKeeper);
+        // By default, this client would ask the master instead.
+        settings.set("hbase.client.registry.impl", "org.apache.hadoop.hbase.client.ZKConnectionRegistry");
         settings.set("zookeeper.znode.parent", Servers.ROOT);
         Connection connection = ConnectionFactory.createConnection(settings);
         try (Admin admin = connection.getAdmin()) {
