@@ -306,7 +306,8 @@ class HostileClientTest {
             emit(items);
             await().until(() -> !congestion().isEmpty());
             assertThat(congestion()).containsExactly(true);
-            client.read(1); // the emitting thread reports the congestion, so the event loop may not have seen the items yet
+            // The emitting thread reports the congestion, so the event loop may not have seen the items yet.
+            client.read(1);
             client.request(3, "znode.sync");
             await().until(() -> server.meters
                             .find("fluxkeeper.client.requests")
