@@ -62,7 +62,7 @@
     <commons-cli.version>1.11.0</commons-cli.version>
     <snappy-java.version>1.1.10.13</snappy-java.version>
     <kerby.version>2.1.2</kerby.version>
-    <spring.version>6.2.19</spring.version>
+    <spring.version>7.1.1</spring.version>
 
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <errorprone.version>2.54.0</errorprone.version>

@@ -13,8 +13,7 @@
   <description>A Spring Boot application whose page shows configuration and members live</description>
 
   <properties>
-    <!-- Must match the version in ../applications/pom.xml. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 
   <dependencies>

@@ -2,8 +2,6 @@ package io.fluxkeeper.samples.liveconfig;
 
 import static io.fluxkeeper.core.znode.CreateMode.PERSISTENT;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
@@ -25,6 +23,7 @@ import reactor.core.publisher.FluxSink.OverflowStrategy;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The state that all open browser pages show. The pages share one set of watches. Each page calls {@link #after} when
@@ -74,15 +73,9 @@ final class Board implements AutoCloseable {
     }
 
     private Mono<Void> publish(State state) {
-        return Mono.fromRunnable(() -> {
-            try {
-                latest.emitNext(
-                        new Numbered(numbers.incrementAndGet(), mapper.writeValueAsBytes(state)),
-                        Sinks.EmitFailureHandler.FAIL_FAST);
-            } catch (JsonProcessingException impossible) {
-                throw new IllegalStateException(impossible);
-            }
-        });
+        return Mono.fromRunnable(() -> latest.emitNext(
+                new Numbered(numbers.incrementAndGet(), mapper.writeValueAsBytes(state)),
+                Sinks.EmitFailureHandler.FAIL_FAST));
     }
 
     private Flux<UnaryOperator<State>> changes() {

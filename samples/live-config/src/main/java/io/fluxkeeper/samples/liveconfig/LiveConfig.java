@@ -1,17 +1,17 @@
 package io.fluxkeeper.samples.liveconfig;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.web.reactive.context.ReactiveWebServerApplicationContext;
+import org.springframework.boot.web.server.reactive.context.ReactiveWebServerApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.NestedRuntimeException;
 import org.springframework.http.client.ReactorResourceFactory;
+import tools.jackson.databind.ObjectMapper;
 
 /** Serves a page that shows configuration and members live, until it is ended with Ctrl+C. */
 @SpringBootApplication(proxyBeanMethods = false)
