@@ -45,7 +45,8 @@ public final class HostsFile {
      * on Windows is unknown.
      */
     private HostsFileEntriesProvider read() {
-        Charset[] charsets = {Charset.defaultCharset(), StandardCharsets.UTF_16, StandardCharsets.UTF_8};
+        Charset ofLocale = Charset.forName(System.getProperty("native.encoding"), StandardCharsets.UTF_8);
+        Charset[] charsets = {ofLocale, StandardCharsets.UTF_16, StandardCharsets.UTF_8};
         HostsFileEntriesProvider.Parser parser = HostsFileEntriesProvider.parser();
         return file == null ? parser.parseSilently(charsets) : parser.parseSilently(file, charsets);
     }

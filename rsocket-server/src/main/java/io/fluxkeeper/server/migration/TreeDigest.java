@@ -4,9 +4,9 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class TreeDigest {
     private static final int VERSION = 2;
     private static final String EXCLUDED = "/zookeeper/";
-
-    /**
-     * The charsets to try. ZooKeeper hashes paths in its JVM's default charset, and does not record which one that was.
-     */
-    private static final List<Charset> CHARSETS = List.of(
-            StandardCharsets.UTF_8, StandardCharsets.US_ASCII, StandardCharsets.ISO_8859_1, Charset.defaultCharset());
 
     private TreeDigest() {}
 
@@ -29,12 +23,24 @@ final class TreeDigest {
     }
 
     static boolean matches(Map<String, ZooKeeperZnode> znodes, long digest) {
-        return CHARSETS.stream()
+        return charsets()
                 .anyMatch(charset -> digest
                         == znodes.entrySet().stream()
                                 .filter(each -> !each.getKey().startsWith(EXCLUDED))
                                 .mapToLong(each -> hash(each.getKey(), each.getValue(), charset))
                                 .sum());
+    }
+
+    /** ZooKeeper hashes paths in its JVM's default charset, which it does not record. Before Java 18, that is the locale's. */
+    private static Stream<Charset> charsets() {
+        Charset ofLocale = Charset.forName(System.getProperty("native.encoding"), Charset.defaultCharset());
+        return Stream.of(
+                        StandardCharsets.UTF_8,
+                        StandardCharsets.US_ASCII,
+                        StandardCharsets.ISO_8859_1,
+                        ofLocale,
+                        Charset.defaultCharset())
+                .distinct();
     }
 
     private static long hash(String path, ZooKeeperZnode znode, Charset charset) {
