@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.web.server.reactive.context.ReactiveWebServerApplicationContext;
@@ -55,7 +56,7 @@ public class LiveConfig {
         String peers = String.join(",", ensemble.addresses());
         System.out.printf(
                 "Open http://127.0.0.1:%d in a browser.%n%n",
-                started.getWebServer().getPort());
+                Objects.requireNonNull(started.getWebServer()).getPort());
         System.out.printf("To start another instance: java -jar live-config.jar --connect %s%n", peers);
         System.out.println("Press Ctrl+C to stop.");
     }
