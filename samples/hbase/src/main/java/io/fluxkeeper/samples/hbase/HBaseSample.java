@@ -49,7 +49,7 @@ public final class HBaseSample {
     private static void takeOver(Story story) throws Exception {
         Path jars = Distribution.jarsOf(HBaseSample.class);
         try (ZooKeeperWithStandby site = new ZooKeeperWithStandby(story, jars);
-                Servers unused = Servers.start(jars, site.connectString());
+                Servers _ = Servers.start(jars, site.connectString());
                 Numbers numbers = Numbers.create(site.connectString());
                 NumberFeed feed = NumberFeed.into(numbers::put)) {
             site.takeOver(3); // the master and two region servers

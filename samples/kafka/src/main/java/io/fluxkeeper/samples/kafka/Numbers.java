@@ -64,7 +64,7 @@ final class Numbers implements AutoCloseable {
     }
 
     private void send(int number) {
-        var unused = producer.send(new ProducerRecord<>(topic, number % partitions, number, number), (done, failed) -> {
+        var _ = producer.send(new ProducerRecord<>(topic, number % partitions, number, number), (done, failed) -> {
             if (failed == null) {
                 acknowledged(number);
             } else {
