@@ -49,6 +49,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
+    <jna.version>5.19.1</jna.version>
     <archunit.version>1.5.1</archunit.version>
     <lucene.version>10.6.0</lucene.version>
     <blockhound.version>1.0.19.RELEASE</blockhound.version>

@@ -1,16 +1,10 @@
 package io.fluxkeeper.client.cli;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.NativeLong;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -36,25 +30,10 @@ class MirroredFileTest {
     @TempDir
     Path directory;
 
-    /** Calls setxattr or getxattr, which ignores the last argument. */
-    @SuppressWarnings("restricted")
     private static int call(String function, Path file, String attribute, byte[] value) {
-        Linker linker = Linker.nativeLinker();
-        FunctionDescriptor signature = FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, JAVA_INT);
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, value);
-            int result = (int) linker.downcallHandle(linker.defaultLookup().findOrThrow(function), signature)
-                    .invokeExact(
-                            arena.allocateFrom(file.toString()),
-                            arena.allocateFrom(attribute),
-                            bytes,
-                            bytes.byteSize(),
-                            0);
-            MemorySegment.ofArray(value).copyFrom(bytes);
-            return result;
-        } catch (Throwable failure) {
-            throw new AssertionError(failure);
-        }
+        return NativeLibrary.getProcess()
+                .getFunction(function)
+                .invokeInt(new Object[] {file.toString(), attribute, value, new NativeLong(value.length), 0});
     }
 
     private static void setAcl(Path file, String attribute) {
