@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param baseChain the chain hash at {@code base}
  * @param entries the consecutive entries after {@code base}
  * @param accepted Multi-Paxos: the undecided values after the entries, in slot order
+ * @param trimmed whether earlier segments are gone, and no reset or snapshot has made them void since
  * @param beforeBase Multi-Paxos: the decided values up to {@code base} that have not been trimmed
  * @param runs the ranges of consecutive readable batches, as a map from first to last batch number; gaps mark damaged
  *     batches
@@ -37,6 +38,7 @@ record JournalContents(
         long baseChain,
         List<ReplicatedEntry> entries,
         List<DurableRecord.Accepted> accepted,
+        boolean trimmed,
         AcceptedTail beforeBase,
         TreeMap<Long, Long> runs,
         long lastNumber,

@@ -48,6 +48,8 @@ final class JournalReader {
     /** Whether the first segment read depends on a deleted one, because a crash interrupted trimming. */
     private boolean startsAfterDeletedSegment;
 
+    private boolean trimmed;
+
     private JournalReader(FileSystemPort files, PeerId self, int formatMax) {
         this.files = files;
         this.self = self;
@@ -106,6 +108,7 @@ final class JournalReader {
                 baseChain,
                 entries,
                 accepted.all(),
+                trimmed,
                 beforeBase,
                 runs,
                 lastNumber,
@@ -187,6 +190,7 @@ final class JournalReader {
             base = start.state().last();
             baseChain = start.state().chain();
             startsAfterDeletedSegment = !start.state().chainKnown();
+            trimmed = start.previousNumber() > 0 && !start.reset();
         } else if (start.state().last().isAfter(state.last()) && !accepted.isEmpty()) {
             // This segment was created at startup, and its hard state marks more slots as decided than the preceding
             // Decided records do. Turn the accepted values of those slots into log entries.
@@ -224,6 +228,7 @@ final class JournalReader {
             beforeBase.clear();
             base = installed.zxid();
             baseChain = installed.chain();
+            trimmed = false;
         }
         state = state.after(record);
     }

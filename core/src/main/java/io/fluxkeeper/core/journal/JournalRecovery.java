@@ -506,7 +506,25 @@ public final class JournalRecovery {
                 return "The journal and " + SyncMarker.NAME + " disagree about batch " + last;
             }
         }
-        return null;
+        Zxid lost = firstLostVote();
+        return lost == null
+                ? null
+                : "The journal lacks this peer's vote for slot " + lost + ", because its oldest segments are missing";
+    }
+
+    /**
+     * Multi-Paxos: finds a vote that was lost with the oldest segments. A peer votes for consecutive slots, and trimming spares the
+     * undecided ones, so every slot up to the highest vote must still have one.
+     */
+    private @Nullable Zxid firstLostVote() {
+        if (!contents.trimmed() || membership() != Membership.FOUNDED || writtenBy() == Algorithm.ZAB) {
+            return null;
+        }
+        SyncMarker.Slot slot = newestSlot();
+        Zxid recorded = slot == null ? null : slot.highest();
+        Zxid highest = Zxid.max(accepted.lastOr(last()), recorded == null ? Zxid.ZERO : recorded);
+        Zxid present = accepted.contiguousAfter(last());
+        return highest.isAfter(present) ? AcceptedTail.next(present) : null;
     }
 
     private boolean disagrees(HardState slot) {

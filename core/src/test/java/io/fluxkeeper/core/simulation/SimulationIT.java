@@ -125,6 +125,7 @@ class SimulationIT {
         "multi-paxos, 13000359",
         "multi-paxos, 15500204",
         "multi-paxos, 15500269",
+        "multi-paxos, 15500880",
         "multi-paxos, 28000227",
         "multi-paxos, 40000036",
         "multi-paxos, 40000038",

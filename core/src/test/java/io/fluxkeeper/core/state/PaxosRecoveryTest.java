@@ -3,6 +3,7 @@ package io.fluxkeeper.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Membership;
@@ -21,6 +22,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an acceptor recovers from disk: its promise, its votes, and which of them are decided. */
 class PaxosRecoveryTest {
@@ -153,6 +156,34 @@ class PaxosRecoveryTest {
         }
     }
 
+    /** Segments that are missing at the start look as if they had been trimmed, but trimming spares undecided votes. */
+    @ParameterizedTest
+    @CsvSource({"0, 4", "4, 5", "6, 4"})
+    void losingTheOldestSegmentsWithUndecidedVotesCostsTheVote(int laterVote, int lostVote) throws IOException {
+        try (Peer peer = start()) {
+            peer.format = SemanticsVersion.DATA_SUFFIX; // from which the sync marker records the highest vote
+            peer.vote(1, 5);
+            peer.decide(3);
+            peer.commitState(3);
+        }
+        List<String> oldest = files.list().stream()
+                .filter(name -> name.startsWith("journal-"))
+                .toList();
+        try (Peer peer = start()) {
+            if (laterVote > 0) {
+                peer.append(accepted(HIGH, laterVote));
+            }
+        }
+        for (String segment : oldest) {
+            files.delete(segment);
+        }
+
+        try (Peer peer = start()) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            assertThat(peer.log().note()).contains("lacks this peer's vote for slot " + slot(lostVote));
+        }
+    }
+
     @Test
     void learnedEntryReplacesTheAcceptedValue() throws IOException {
         ReplicatedEntry learnt = ReplicatedEntry.after(Zxid.ZERO, ChainHash.EMPTY, slot(1), payload(7));
@@ -203,6 +234,7 @@ class PaxosRecoveryTest {
         /** The chain hashes of the slots from 1 on, for the payloads that this test uses. */
         final List<Long> chains = new ArrayList<>();
 
+        int format = SemanticsVersion.FOUNDING;
         private long batch;
 
         Peer() throws IOException {
@@ -227,7 +259,7 @@ class PaxosRecoveryTest {
         }
 
         void append(DurableRecord... records) throws IOException {
-            recovered.journal().append(List.of(new JournalBatch(++batch, Zxid.ZERO, List.of(records))));
+            recovered.journal().append(List.of(new JournalBatch(++batch, format, Zxid.ZERO, List.of(records), false)));
         }
 
         void vote(int first, int last) throws IOException {
