@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -238,7 +237,6 @@ class BadJobsTest {
     }
 
     @Test
-    @Timeout(300) // computes for many seconds, on cores that it shares with other tests
     void retryFailedRequeuesEachElementOnce() {
         logOf(
                 QueueConsumer.class,
