@@ -158,9 +158,14 @@ public final class AcknowledgedLog {
     public @Nullable Zxid highestVote() {
         Zxid recorded = slot == null ? null : slot.highest();
         if (recorded == null) {
-            return lostBatches ? null : highestVote;
+            return lostBatches || votesHaveGap() ? null : highestVote;
         }
         return Zxid.max(recorded, highestVote);
+    }
+
+    /** A peer votes for consecutive slots, so a gap shows that the oldest segments were lost, and not merely trimmed. */
+    private boolean votesHaveGap() {
+        return votes.lastOr(last()).isAfter(votes.contiguousAfter(last()));
     }
 
     /**

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.TestJournal;
@@ -160,8 +161,41 @@ class PaxosRecoveryTest {
     @ParameterizedTest
     @CsvSource({"0, 4", "4, 5", "6, 4"})
     void losingTheOldestSegmentsWithUndecidedVotesCostsTheVote(int laterVote, int lostVote) throws IOException {
+        // From this version on, the sync marker records the highest vote.
+        loseTheSegmentsWithFiveVotes(SemanticsVersion.DATA_SUFFIX, laterVote);
+
         try (Peer peer = start()) {
-            peer.format = SemanticsVersion.DATA_SUFFIX; // from which the sync marker records the highest vote
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            assertThat(peer.log().note()).contains("lacks this peer's vote for slot " + slot(lostVote));
+        }
+    }
+
+    /** A repair that took the last surviving vote for the highest would restore the peer's vote without the later ones. */
+    @Test
+    void theHighestVoteIsUnknownAfterAGapUnlessTheSyncMarkerRecordsIt() throws IOException {
+        loseTheSegmentsWithFiveVotes(SemanticsVersion.FOUNDING, 5);
+
+        assertThat(AcknowledgedLog.read(files, SELF).highestVote()).isNull();
+    }
+
+    @Test
+    void theHighestVoteIsKnownIfNoVoteIsMissing() throws IOException {
+        try (Peer peer = start()) {
+            peer.vote(1, 5);
+            peer.decide(3);
+        }
+
+        assertThat(AcknowledgedLog.read(files, SELF).highestVote()).isEqualTo(slot(5));
+    }
+
+    /**
+     * The first three slots are decided and checkpointed.
+     *
+     * @param laterVote the slot of the only vote that survives; 0 for none
+     */
+    private void loseTheSegmentsWithFiveVotes(int format, int laterVote) throws IOException {
+        try (Peer peer = start()) {
+            peer.format = format;
             peer.vote(1, 5);
             peer.decide(3);
             peer.commitState(3);
@@ -176,11 +210,6 @@ class PaxosRecoveryTest {
         }
         for (String segment : oldest) {
             files.delete(segment);
-        }
-
-        try (Peer peer = start()) {
-            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
-            assertThat(peer.log().note()).contains("lacks this peer's vote for slot " + slot(lostVote));
         }
     }
 
