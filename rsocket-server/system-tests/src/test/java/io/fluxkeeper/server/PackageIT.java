@@ -86,7 +86,9 @@ class PackageIT {
                 strict.environment(options, "-Xmx512m -Xshare:on -Xlog:class+load:file=classes.log");
             }
             assertThat(run(strict)).startsWith("fluxkeeper ").hasLineCount(1);
-            assertThat(temporary.resolve("classes.log")).content().contains(".Main source: shared objects file");
+            assertThat(temporary.resolve("classes.log"))
+                    .content()
+                    .contains(".Main source: shared objects file", "picocli.CommandLine source: shared objects file");
         }
         try (Stream<Path> archives = Files.list(unpacked.resolve("lib"))) {
             assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))
