@@ -72,7 +72,8 @@ final class EntryCache {
         }
         for (int i = 0; i < paths.size(); i++) {
             ZnodeEntry entry = byPath.get(paths.get(i));
-            sum += entry == null ? 0 : entry.znode.version();
+            // A znode is larger than a cache line, and the JVM puts these two fields at its opposite ends.
+            sum += entry == null ? 0 : entry.znode.dataLength() + entry.znode.numChildren();
         }
         prefetched = sum;
     }
