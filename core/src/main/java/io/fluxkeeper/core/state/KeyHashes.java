@@ -4,8 +4,9 @@ import io.fluxkeeper.core.store.StateTable;
 import java.util.HexFormat;
 
 /**
- * Computes {@link RowHash#ofKey} for the reply and the change log block that nearly every write touches. Consecutive transactions
- * mostly share the block, and all but the last digits of the reply's key, so this class remembers the hashes of those parts.
+ * Computes {@link RowHash#ofKey} for the znode, the reply and the change log block that nearly every write touches. Consecutive
+ * transactions mostly share the block, the znode's parent, and all but the last digits of the reply's key, so this class remembers the
+ * hashes of those parts.
  */
 final class KeyHashes {
     private static final HexFormat HEX = HexFormat.of();
@@ -19,6 +20,22 @@ final class KeyHashes {
 
     private String block = "";
     private long blockHash = RowHash.ofKey(StateTable.CHANGES, block);
+
+    /** The previous path. Its first {@link #parentLength} characters, up to its last slash, have the hash {@link #parentHash}. */
+    private String path = "";
+
+    private int parentLength;
+    private long parentHash;
+
+    long ofZnode(String next) {
+        int known = next.regionMatches(0, path, 0, parentLength) ? parentLength : 0;
+        long hash = known == 0 ? RowHash.seed(StateTable.ZNODES) : parentHash;
+        path = next;
+        parentLength = next.lastIndexOf('/') + 1;
+        parentHash = RowHash.withPart(hash, StateTable.ZNODES, next, known, parentLength);
+        return RowHash.endOfKey(
+                RowHash.withPart(parentHash, StateTable.ZNODES, next, parentLength, next.length()), next.length());
+    }
 
     long ofReply(long sessionId, long cxid) {
         if (sessionId != session || cxid >>> Byte.SIZE != cxidWithoutLastByte) {

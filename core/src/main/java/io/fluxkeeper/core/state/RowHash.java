@@ -21,13 +21,18 @@ final class RowHash {
     private RowHash() {}
 
     static long ofKey(StateTable table, String key) {
-        long hash = seed(table);
+        return endOfKey(withPart(seed(table), table, key, 0, key.length()), key.length());
+    }
+
+    /** Adds the key's characters from {@code from} up to {@code to}, exclusive. */
+    static long withPart(long before, StateTable table, String key, int from, int to) {
+        long hash = before;
         char slash = table == StateTable.ZNODES ? StateTable.SLASH_IN_KEYS : '/'; // hash the key in its stored form
-        for (int i = 0; i < key.length(); i++) {
+        for (int i = from; i < to; i++) {
             char c = key.charAt(i);
             hash = with(hash, c == '/' ? slash : c);
         }
-        return endOfKey(hash, key.length());
+        return hash;
     }
 
     static long endOfKey(long hash, int length) {

@@ -110,7 +110,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     @Override
     public long znodePut(String path, long hashBefore, Znode znode) {
-        return hashed(StateTable.ZNODES, path, hashBefore, znode::writeTo);
+        return hashed(keyHashes.ofZnode(path), hashBefore, znode::writeTo);
     }
 
     @Override
@@ -275,13 +275,13 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
      * the old row.
      */
     private long put(StateTable table, String key, boolean added, long hashBefore, StateValue value) {
-        long hash = hashed(table, key, hashBefore, value);
+        long hash = hashed(RowHash.ofKey(table, key), hashBefore, value);
         changed(new StateChange(table, key, value, hashedBytes, added));
         return hash;
     }
 
-    private long hashed(StateTable table, String key, long hashBefore, StateValue value) {
-        long hash = hash(RowHash.ofKey(table, key), value);
+    private long hashed(long keyHash, long hashBefore, StateValue value) {
+        long hash = hash(keyHash, value);
         digest += hash - hashBefore;
         return hash;
     }

@@ -30,6 +30,21 @@ class KeyHashesTest {
     }
 
     @Test
+    void znodeHashIsThatOfItsPathWhicheverCameBefore() {
+        List<String> paths =
+                List.of("/", "/a", "/b", "/ab", "/a/b", "/a/c", "/b/b", "/ab/c", "/a/b/c", "/a/b/c/d", "/ä/€");
+        for (String first : paths) {
+            for (String second : paths) {
+                for (String path : List.of(first, second)) {
+                    assertThat(hashes.ofZnode(path))
+                            .as("%s, then %s", first, second)
+                            .isEqualTo(RowHash.ofKey(StateTable.ZNODES, path));
+                }
+            }
+        }
+    }
+
+    @Test
     void blockHashIsThatOfItsKeyWhicheverCameBefore() {
         for (long zxid : List.of(1L, 1L, 2L, 1L)) {
             String key = StateRows.hex(zxid);
