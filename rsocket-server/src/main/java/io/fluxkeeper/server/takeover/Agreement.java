@@ -2,6 +2,7 @@ package io.fluxkeeper.server.takeover;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.takeover.Report.Phase;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -63,14 +64,30 @@ record Agreement(Report own, List<Report> all) {
         return new EnsembleChecks(own, all);
     }
 
-    /** All servers that some peer counts in the last serving quorum. Once every peer has voted, all get the same result. */
+    /**
+     * The latest quorum that any peer has seen serving. Once every peer has voted, all get the same result.
+     *
+     * <p>An idle ensemble can lose a member without a new zxid. The quorum with the lower winner then counts: both winners
+     * have every acknowledged write, and the higher one may have received another ensemble's files since.
+     */
     ServingQuorum lastQuorum() {
-        return validFindings().map(Report.Findings::quorum).reduce(ServingQuorum.NONE, ServingQuorum::union);
+        return validFindings()
+                .map(Report.Findings::quorum)
+                .filter(quorum -> !quorum.voters().isEmpty())
+                .max(Comparator.comparingLong(ServingQuorum::epoch)
+                        .thenComparingLong(ServingQuorum::zxid)
+                        .thenComparing(this::winnerOf, Report.ELECTION.reversed()))
+                .orElse(ServingQuorum.NONE);
     }
 
-    /** The winner of ZooKeeper's election among the last serving quorum. The fences of earlier releases name none. */
+    /** The winner of ZooKeeper's election among the last serving quorum. */
     Report newest() {
-        Set<PeerId> voters = lastQuorum().voters();
+        return winnerOf(lastQuorum());
+    }
+
+    /** The fences of earlier releases name no quorum, and every server then takes part. */
+    private Report winnerOf(ServingQuorum quorum) {
+        Set<PeerId> voters = quorum.voters();
         return all.stream()
                 .filter(report -> voters.isEmpty() || voters.contains(report.peer()))
                 .max(Report.ELECTION)

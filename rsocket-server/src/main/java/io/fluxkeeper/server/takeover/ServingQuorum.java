@@ -21,15 +21,6 @@ record ServingQuorum(Set<PeerId> voters, boolean openExists, long epoch, long zx
 
     private static final Pattern WORD = Pattern.compile("(open|checked)-exists,(\\d+):(\\d+)(,[\\d,]+|)");
 
-    /** The result names no epoch or zxid, because it goes into the fence, where it is final. */
-    ServingQuorum union(ServingQuorum other) {
-        return new ServingQuorum(
-                Stream.concat(voters.stream(), other.voters.stream()).collect(Collectors.toSet()),
-                openExists || other.openExists,
-                0,
-                0);
-    }
-
     /** Whether this report is of a member whose files have been replaced by older ones, or by those of a new ensemble. */
     boolean isRefutedBy(Report report) {
         return voters.contains(report.peer())

@@ -72,11 +72,31 @@ class AgreementTest {
     @Test
     void onlyServersOfTheLastQuorumCanWinWhicheverPeerHasSeenThem() {
         assertThat(steps(
-                        Report.vote(new PeerId(1), 1, 5, ServingQuorum.decode("checked-exists,0:0,1,3")),
+                        Report.vote(new PeerId(1), 1, 5, ServingQuorum.decode("checked-exists,1:3,1,3")),
                         Report.vote(new PeerId(2), 1, 6, ServingQuorum.NONE),
-                        Report.vote(new PeerId(3), 1, 4, ServingQuorum.decode("checked-exists,0:0,2,3")),
+                        Report.vote(new PeerId(3), 1, 4, ServingQuorum.decode("checked-exists,1:4,2,3")),
                         Report.vote(new PeerId(4), 9, 9, ServingQuorum.NONE)))
                 .containsExactly(Step.WAIT, Step.INSTALL, Step.WAIT, Step.WAIT);
+    }
+
+    /** Servers 1 and 2 have served last, and server 3 has since received the files of another ensemble. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"1:9,1,2,3", "2:4,1,2,3", "2:5,1,2,3", "2:4,1,3", "2:5,1,3", "2:5,2,3"})
+    void aPeerThatMissedTheLastQuorumDoesNotLetItsServerWin(String outdated) {
+        ServingQuorum last = ServingQuorum.decode("checked-exists,2:5,1,2");
+        Report one = Report.vote(new PeerId(1), 2, 5, last);
+        Report two = Report.vote(new PeerId(2), 2, 6, last);
+        Report three = Report.vote(new PeerId(3), 7, 1, ServingQuorum.decode("checked-exists," + outdated));
+        assertThat(steps(one, two, three)).containsExactly(Step.WAIT, Step.INSTALL, Step.WAIT);
+
+        // Its own fence names the last quorum too, whether or not the others are fenced first.
+        Report stopped = three.in(Phase.STOPPED);
+        for (Phase others : List.of(Phase.STOPPED, Phase.FENCED)) {
+            assertThat(new Agreement(stopped, List.of(one.in(others), two.in(others), stopped)).lastQuorum())
+                    .isEqualTo(last);
+        }
     }
 
     @Test
