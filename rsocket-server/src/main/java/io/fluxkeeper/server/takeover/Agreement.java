@@ -25,6 +25,9 @@ record Agreement(Report own, List<Report> all) {
     }
 
     Step next() {
+        if (!membersWithLostFiles().isEmpty()) {
+            return Step.WAIT;
+        }
         if (own.phase() == Phase.STOPPED) {
             return in(Phase.STOPPED).size() + in(Phase.FENCED).size() == all.size() && isArmed() && !hasDryRun()
                     ? Step.FENCE
@@ -56,6 +59,19 @@ record Agreement(Report own, List<Report> all) {
         return all.stream().map(Report::findings).filter(found -> all.stream().noneMatch(found.quorum()::isRefutedBy));
     }
 
+    /** The servers that refute the quorums, if none remains. Nothing then shows which server has the acknowledged writes. */
+    private List<PeerId> membersWithLostFiles() {
+        // A winner that has restarted no longer reports its server's files.
+        if (!lastQuorum().voters().isEmpty() || !in(Phase.INSTALLED).isEmpty()) {
+            return List.of();
+        }
+        return all.stream()
+                .filter(member ->
+                        all.stream().anyMatch(seen -> seen.findings().quorum().isRefutedBy(member)))
+                .map(Report::peer)
+                .toList();
+    }
+
     private boolean hasDryRun() {
         return all.stream().anyMatch(report -> report.findings().purpose() != Report.Purpose.TAKE_OVER);
     }
@@ -65,7 +81,8 @@ record Agreement(Report own, List<Report> all) {
     }
 
     /**
-     * The latest quorum that any peer has seen serving. Once every peer has voted, all get the same result.
+     * The quorum with the highest epoch and zxid that any peer has seen serving. Once every peer has voted, all get the
+     * same result.
      *
      * <p>An idle ensemble can lose a member without a new zxid. The quorum with the lower winner then counts: both winners
      * have every acknowledged write, and the higher one may have received another ensemble's files since.
@@ -116,7 +133,11 @@ record Agreement(Report own, List<Report> all) {
                 && in(Phase.NOT_READY).isEmpty()
                 && !hasDryRun()) {
             if (isArmed()) {
-                return "taking over";
+                List<PeerId> lost = membersWithLostFiles();
+                return lost.isEmpty()
+                        ? "taking over"
+                        : "not ready: servers " + lost + " have lost transactions that they had logged;"
+                                + " put their last files back, and restart their peers";
             } else if (in(Phase.BUSY).isEmpty()) {
                 return "not ready: no peer has seen ZooKeeper running and ready; start ZooKeeper";
             }

@@ -109,6 +109,27 @@ class AgreementTest {
         assertThat(steps(one, report(2, Phase.FENCED, 2, 7), old)).containsExactly(Step.WAIT, Step.WAIT, Step.INSTALL);
     }
 
+    /** A backup that is restored over server 2 may remove its fence too. */
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED", "FENCED"})
+    void nobodyWinsIfAMemberOfTheOnlyQuorumLosesItsFilesBehindTheFences(Phase restored) {
+        ServingQuorum last = ServingQuorum.decode("open-exists,2:5,1,2");
+        Report one = Report.vote(new PeerId(1), 2, 5, last);
+        Report two = report(2, restored, 2, 4);
+        Report outsider = Report.vote(new PeerId(3), 7, 1, last);
+        assertThat(steps(one, two, outsider)).containsOnly(Step.WAIT);
+        assertThat(new Agreement(one, List.of(one, two, outsider)).describe())
+                .startsWith("not ready: servers [2] have lost transactions");
+    }
+
+    @Test
+    void aWinnerThatHasRestartedIsNotMistakenForOneThatLostItsFiles() {
+        Report own = Report.vote(new PeerId(1), 2, 5, ServingQuorum.decode("checked-exists,2:5,1,2"));
+        Agreement agreement = new Agreement(own, List.of(own, Report.of(new PeerId(2), Phase.INSTALLED)));
+        assertThat(agreement.next()).isEqualTo(Step.JOIN);
+        assertThat(agreement.describe()).isEqualTo("taking over");
+    }
+
     @Test
     void onePeerInADryRunPreventsTheTakeOver() {
         Report own = running(1, Mode.LEADER, Purpose.TAKE_OVER);
