@@ -132,12 +132,12 @@ record Agreement(Report own, List<Report> all) {
                 && in(Phase.UNREACHABLE).isEmpty()
                 && in(Phase.NOT_READY).isEmpty()
                 && !hasDryRun()) {
-            if (isArmed()) {
-                List<PeerId> lost = membersWithLostFiles();
-                return lost.isEmpty()
-                        ? "taking over"
-                        : "not ready: servers " + lost + " have lost transactions that they had logged;"
-                                + " put their last files back, and restart their peers";
+            List<PeerId> lost = membersWithLostFiles();
+            if (!lost.isEmpty()) {
+                return "not ready: servers " + lost + " have lost transactions that they had logged; put their last"
+                        + " files back and restart their peers, or if you replaced the files on purpose, start ZooKeeper";
+            } else if (isArmed()) {
+                return "taking over";
             } else if (in(Phase.BUSY).isEmpty()) {
                 return "not ready: no peer has seen ZooKeeper running and ready; start ZooKeeper";
             }

@@ -123,6 +123,15 @@ class AgreementTest {
     }
 
     @Test
+    void aMemberThatLosesItsFilesBeforeTheFencesIsNamed() {
+        Report one = Report.vote(new PeerId(1), 2, 5, ServingQuorum.decode("checked-exists,2:5,1,2"))
+                .in(Phase.STOPPED);
+        Agreement agreement = new Agreement(one, List.of(one, Report.of(new PeerId(2), Phase.STOPPED)));
+        assertThat(agreement.next()).isEqualTo(Step.WAIT);
+        assertThat(agreement.describe()).startsWith("not ready: servers [2] have lost transactions");
+    }
+
+    @Test
     void aWinnerThatHasRestartedIsNotMistakenForOneThatLostItsFiles() {
         Report own = Report.vote(new PeerId(1), 2, 5, ServingQuorum.decode("checked-exists,2:5,1,2"));
         Agreement agreement = new Agreement(own, List.of(own, Report.of(new PeerId(2), Phase.INSTALLED)));

@@ -97,7 +97,7 @@ class ReadinessTest {
                 site.write(id, ZXID - 1, new DataTree(), Map.of());
                 Future<ServerConfig> _ = site.standBy(id, site.takeOver(id));
             }
-            site.awaitStatus("not ready: no peer has seen ZooKeeper running and ready");
+            site.awaitStatus("not ready: servers [1, 2] have lost transactions", "on purpose, start ZooKeeper");
             assertNobodyFencesAfterTheStop(site);
             assertThat(peers.get(2)).isNotDone();
         }
