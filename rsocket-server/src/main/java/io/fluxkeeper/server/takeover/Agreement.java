@@ -135,7 +135,8 @@ record Agreement(Report own, List<Report> all) {
             List<PeerId> lost = membersWithLostFiles();
             if (!lost.isEmpty()) {
                 return "not ready: servers " + lost + " have lost transactions that they had logged; put their last"
-                        + " files back and restart their peers, or if you replaced the files on purpose, start ZooKeeper";
+                        + " files back and restart their peers"
+                        + (in(Phase.FENCED).isEmpty() ? ", or start ZooKeeper to give up those transactions" : "");
             } else if (isArmed()) {
                 return "taking over";
             } else if (in(Phase.BUSY).isEmpty()) {

@@ -166,7 +166,8 @@ final class SourceMonitor implements AutoCloseable {
         for (Path directory : mirror.directories()) {
             if (Files.notExists(directory)) {
                 throw new IOException(directory
-                        + " does not exist; start ZooKeeper, or if the take-over is over, remove --take-over");
+                        + " does not exist; put it back if the server had data, start ZooKeeper if it is new,"
+                        + " or if the take-over is over, remove --take-over");
             }
         }
         ZooKeeperSetup now = ZooKeeperSetup.read(zooCfg, config.id());

@@ -119,7 +119,8 @@ class AgreementTest {
         Report outsider = Report.vote(new PeerId(3), 7, 1, last);
         assertThat(steps(one, two, outsider)).containsOnly(Step.WAIT);
         assertThat(new Agreement(one, List.of(one, two, outsider)).describe())
-                .startsWith("not ready: servers [2] have lost transactions");
+                .startsWith("not ready: servers [2] have lost transactions")
+                .doesNotContain("start ZooKeeper");
     }
 
     @Test
