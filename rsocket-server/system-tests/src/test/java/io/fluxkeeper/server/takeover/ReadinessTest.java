@@ -97,7 +97,8 @@ class ReadinessTest {
                 site.write(id, ZXID - 1, new DataTree(), Map.of());
                 Future<ServerConfig> _ = site.standBy(id, site.takeOver(id));
             }
-            site.awaitStatus("not ready: servers [1, 2] have lost transactions", "start ZooKeeper to give up");
+            // The last quorum that peer 3 saw may lack the peer that stopped first, so the ids vary.
+            site.awaitStatus("not ready: servers [", "] have lost transactions", "start ZooKeeper to give up");
             assertNobodyFencesAfterTheStop(site);
             assertThat(peers.get(2)).isNotDone();
         }
