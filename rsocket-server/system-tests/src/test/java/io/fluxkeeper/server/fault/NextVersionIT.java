@@ -66,6 +66,7 @@ class NextVersionIT {
             writer.stop();
             Awaitility.await().atMost(PATIENCE).until(writer::isIdle);
             assertThat(writer.errors).isEmpty();
+            writer.client.close().block(PATIENCE);
             client.close().block(PATIENCE);
 
             ensemble.peers.forEach(ServerProcess::kill);
