@@ -6,24 +6,28 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds ports for peers that must know each other's addresses before they start, and keep them across restarts. The
  * ports are below the ephemeral range (32768 and up on Linux, 49152 and up elsewhere), so that an outgoing connection
  * cannot take one while its peer is down. To avoid collisions between test JVMs, each process claims a separate block
- * of ports, as long as a block is free.
+ * of ports, as long as a block is free. It allocates the block's ports in turn, because a client that is still closing
+ * keeps dialling the released ones, and must not reach the next ensemble.
  */
 final class FreePorts {
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_000;
-    private static final int TRIES = 1_000;
     private static final int BLOCK = 2_125;
     /** The ports that this process has allocated. Synchronize on this set to access it. */
     private static final Set<Integer> IN_USE = new HashSet<>();
@@ -34,6 +38,9 @@ final class FreePorts {
      */
     private static @Nullable Socket claim;
 
+    /** The offsets of the ports in a block, the least recently tried first. Guarded by {@link #IN_USE}. */
+    private static final Queue<Integer> OFFSETS = shuffledOffsets();
+
     private FreePorts() {}
 
     /** @throws IOException if there are not enough free ports */
@@ -42,11 +49,11 @@ final class FreePorts {
         RandomGenerator random = new SplittableRandom(); // the default needs jdk.random, which some runtimes lack
         int block = claimBlock();
         for (int tries = 0; ports.size() < count; tries++) {
-            if (tries == TRIES) {
+            if (tries == BLOCK) {
                 release(ports);
                 throw new IOException("no free ports between " + LOWEST + " and " + HIGHEST);
             }
-            int port = block < 0 ? random.nextInt(LOWEST, HIGHEST) : random.nextInt(block + 1, block + BLOCK);
+            int port = block < 0 ? random.nextInt(LOWEST, HIGHEST) : block + nextOffset();
             if (reserve(port)) {
                 ports.add(port);
             }
@@ -73,6 +80,22 @@ final class FreePorts {
                 }
             }
             return claim == null ? -1 : claim.getLocalPort();
+        }
+    }
+
+    /** The order is random, so that a process does not begin with the ports that the block's last owner used first. */
+    private static Queue<Integer> shuffledOffsets() {
+        List<Integer> offsets =
+                new ArrayList<>(IntStream.range(1, BLOCK).boxed().toList());
+        Collections.shuffle(offsets);
+        return new ArrayDeque<>(offsets);
+    }
+
+    private static int nextOffset() {
+        synchronized (IN_USE) {
+            int offset = OFFSETS.remove();
+            OFFSETS.add(offset);
+            return offset;
         }
     }
 
