@@ -193,8 +193,8 @@ class FloodIT {
     }
 
     private static void probe(Flood row) throws IOException {
-        // The peer may still be busy with the previous row.
-        await().atMost(Duration.ofSeconds(5))
+        // The peer may still be busy with an earlier row: it finishes a revert's plan after the connection has closed.
+        await().atMost(FloodedPeer.PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .untilAsserted(() -> {
