@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Finds ports for peers that must know each other's addresses before they start, and keep them across restarts. The
  * ports are below the ephemeral range (32768 and up on Linux, 49152 and up elsewhere), so that an outgoing connection
  * cannot take one while its peer is down. To avoid collisions between test JVMs, each process claims a separate block
- * of ports, as long as a block is free. It allocates the block's ports in turn, because a client that is still closing
- * keeps dialling the released ones, and must not reach the next ensemble.
+ * of ports, as long as a block is free. It allocates the block's ports in turn, so that it reuses them late: a client
+ * that outlives its ensemble keeps dialling the released ports.
  */
 final class FreePorts {
     private static final int LOWEST = 15_000;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class FreePortsTest {
     private static final int PORTS_PER_ENSEMBLE = 6;
 
-    /** A client that is still closing keeps dialling its peers, and must not reach those of the next test. */
+    /** A client that outlives its ensemble keeps dialling its peers, and must not reach those of the next test. */
     @Test
     void releasedPortsAreNotAllocatedAgainWhileOthersAreUnused() throws IOException {
         List<Integer> allocated = new ArrayList<>();
@@ -20,7 +20,7 @@ class FreePortsTest {
             FreePorts.release(ports);
         }
 
-        assertThat(allocated).doesNotHaveDuplicates();
+        assertThat(allocated).as("the ports of a JVM that found a free block").doesNotHaveDuplicates();
     }
 
     @Test
