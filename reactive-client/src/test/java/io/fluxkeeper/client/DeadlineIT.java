@@ -13,6 +13,7 @@ import io.fluxkeeper.core.protocol.ClientRequest.EnsembleStatus;
 import io.fluxkeeper.core.protocol.ClientRequest.GetData;
 import io.fluxkeeper.core.protocol.ClientRequest.OpenSession;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -71,11 +72,17 @@ class DeadlineIT {
                 .toFuture();
         TestServer.Received<EnsembleStatus> slow = server.expect(EnsembleStatus.class);
         scene.timer.advance(Duration.ofSeconds(8));
+        int timeouts = pending(Duration.ofSeconds(9));
         slow.reply(ClientFixture.status(1, zxid(5)));
+        await("the reply ends its query's timeout").until(() -> pending(Duration.ofSeconds(9)) < timeouts);
         scene.timer.fire(Duration.ofSeconds(9));
         List<PeerStatus> answers = get(asked);
         assertThat(answers.get(0).failure()).hasMessage(silent + " did not answer in time");
         assertThat(answers.get(1).status().zxid()).isEqualTo(zxid(5));
+    }
+
+    private int pending(Duration delay) {
+        return Collections.frequency(scene.timer.delays(), delay);
     }
 
     /** Blocking the event loop simulates a backlog of ten thousand calls. */
