@@ -172,9 +172,14 @@ class LimitsIT extends Installation {
         }
         List<Integer> receivers = new CopyOnWriteArrayList<>();
         ThreadReference replica = debugger.suspend("fluxkeeper-replica");
+        // Each watch requests all its items at once. Otherwise the client's further requests would decide the turns.
         Flux.just(1, 2)
-                .flatMap(id ->
-                        api.watch("{'path':'/a','from':{'zxid':'0'}}").take(300).map(item -> id))
+                .flatMap(
+                        id -> api.watch("{'path':'/a','from':{'zxid':'0'}}")
+                                .take(300)
+                                .map(item -> id),
+                        2,
+                        300)
                 .subscribe(receivers::add);
         await().until(() -> peer.metric("fluxkeeper_mailbox_waiting", "clients") >= 4);
         replica.resume();
