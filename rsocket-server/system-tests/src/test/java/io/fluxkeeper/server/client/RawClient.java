@@ -13,6 +13,7 @@ import io.rsocket.frame.RequestStreamFrameCodec;
 import io.rsocket.frame.SetupFrameCodec;
 import io.rsocket.metadata.WellKnownMimeType;
 import io.rsocket.util.DefaultPayload;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -142,11 +143,13 @@ final class RawClient implements AutoCloseable {
      * @return the data received
      */
     String readToTheEnd() throws IOException {
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
         try {
-            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+            socket.getInputStream().transferTo(received);
         } catch (SocketException reset) {
-            return ""; // the server closed with our data unread
+            // The server closed with our data unread. What it sent before that still counts.
         }
+        return received.toString(UTF_8);
     }
 
     @Override
