@@ -193,8 +193,8 @@ class FloodIT {
     }
 
     private static void probe(Flood row) throws IOException {
-        // The peer may still be busy with an earlier row: it finishes a revert's plan after the connection has closed.
-        await().atMost(FloodedPeer.PATIENCE)
+        // The peer may still be busy with the previous row. It plans one revert at a time, each for up to 30 s.
+        await().atMost(row.kind().equals("/revert") ? FloodedPeer.PATIENCE : Duration.ofSeconds(5))
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .untilAsserted(() -> {
