@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -237,6 +238,7 @@ class BadJobsTest {
     }
 
     @Test
+    @Timeout(300)
     void retryFailedRequeuesEachElementOnce() {
         logOf(
                 QueueConsumer.class,
