@@ -4,7 +4,7 @@
 
   <groupId>io.fluxkeeper</groupId>
   <artifactId>fluxkeeper</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Fluxkeeper</name>
   <description>A reactive coordination service</description>

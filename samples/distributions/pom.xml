@@ -5,7 +5,7 @@
 
   <groupId>io.fluxkeeper</groupId>
   <artifactId>fluxkeeper-samples-distributions</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Fluxkeeper Samples: Distributions</name>
   <description>Puts the jars of each system into the target of its module</description>

@@ -12,7 +12,7 @@
 
   <groupId>io.fluxkeeper</groupId>
   <artifactId>fluxkeeper-samples-spring-boot</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <name>Fluxkeeper Samples: Spring Boot</name>
 
   <properties>
@@ -35,7 +35,7 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-spring-boot-starter</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
     </dependency>
 
     <dependency>
@@ -46,7 +46,7 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-server</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -37,13 +37,13 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
     </dependency>
     <!-- For the embedded ensemble. An application that connects to an external ensemble does not need it. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-server</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
     </dependency>
   </dependencies>
 </project>
