@@ -25,12 +25,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.publisher.Mono;
 
 /** The blocking form of each recipe, as the manual shows it. */
-@Timeout(120)
 @Tag("slow")
 class BlockingCallsTest {
     @RegisterExtension

@@ -1,6 +1,6 @@
 package example;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -45,7 +44,6 @@ import reactor.core.publisher.Mono;
 
 /** Checks that reactive-client/docs/programs.md shows the programs of this package, and that they keep its promises. */
 @Tag("slow")
-@Timeout(120)
 class ProgramsPageTest {
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -122,8 +120,7 @@ class ProgramsPageTest {
         assertThat(holding).succeedsWithin(SOON);
         CompletableFuture<Long> second =
                 new Deposit(client, Mono.empty()).pay("second", 2).toFuture();
-        await().atMost(SOON)
-                .until(() -> client.at("/locks/account").childNames().count().block(SOON), count -> count == 2);
+        await().until(() -> client.at("/locks/account").childNames().count().block(SOON), count -> count == 2);
 
         first.dispose();
         approved.complete(true);
@@ -144,8 +141,8 @@ class ProgramsPageTest {
                 })
                 .subscribe();
 
-        List<FailedElement> failed = await().atMost(SOON)
-                .until(() -> LineCounts.JOBS.failed(client).collectList().block(SOON), list -> !list.isEmpty());
+        List<FailedElement> failed =
+                await().until(() -> LineCounts.JOBS.failed(client).collectList().block(SOON), list -> !list.isEmpty());
         assertThat(failed)
                 .singleElement()
                 .extracting(FailedElement::reason)
@@ -222,7 +219,7 @@ class ProgramsPageTest {
     void aDepartedBrowsersWatchIsCancelled() throws IOException {
         new Browser("").read(newServer(), 2);
 
-        await().atMost(SOON).pollInterval(Duration.ofMillis(20)).until(() -> {
+        await().pollInterval(Duration.ofMillis(20)).until(() -> {
             client.at("/config").put("a change that the server fails to send").block(SOON);
             return threads.getActiveCount() == 0 && watchesAtThePeer() == 0;
         });
@@ -281,7 +278,7 @@ class ProgramsPageTest {
     }
 
     private List<String> resultsOnceTheQueueIsEmpty() {
-        await().atMost(SOON).until(() -> LineCounts.JOBS.size(client).block(SOON), size -> size == 0);
+        await().until(() -> LineCounts.JOBS.size(client).block(SOON), size -> size == 0);
         return client.at("/results").children().map(Znode::text).toStream().toList();
     }
 

@@ -1,5 +1,6 @@
 package example;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -18,7 +19,6 @@ import reactor.test.StepVerifier;
 
 /** Runs the examples of README.md. */
 class ReadmeExamplesTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     @RegisterExtension
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(1);
@@ -60,9 +60,9 @@ class ReadmeExamplesTest {
 
     /** Returns the time of the write, once the leader's clock has moved past it. */
     private static Instant writeGoodLimit() {
-        FluxkeeperClient writer = fluxkeeper.client(SOON);
+        FluxkeeperClient writer = fluxkeeper.client(Duration.ofSeconds(30));
         long written = writer.at("/config/limit").put("100").block(SOON).mtime();
-        await().atMost(SOON).until(() -> writer.at("/clock").put("").block(SOON).mtime() > written);
+        await().until(() -> writer.at("/clock").put("").block(SOON).mtime() > written);
         return Instant.ofEpochMilli(written);
     }
 }

@@ -4,6 +4,7 @@ import static io.fluxkeeper.client.ClientFixture.call;
 import static io.fluxkeeper.client.ClientFixture.get;
 import static io.fluxkeeper.client.ClientFixture.refused;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,6 @@ import io.fluxkeeper.core.protocol.ClientRequest.GetData;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -81,7 +81,7 @@ class ChunkedReadIT {
                 .then(() -> server.expect(GetData.class).reply(part(5, 7, 7)))
                 .expectNext(1)
                 .expectComplete()
-                .verify(Duration.ofSeconds(10));
+                .verify(SOON);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,6 @@ import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,7 +25,6 @@ import reactor.netty.tcp.TcpResources;
  */
 @Tag("slow")
 class IncompatibleLibrariesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @ParameterizedTest
     @CsvSource({
@@ -38,11 +37,11 @@ class IncompatibleLibrariesIT {
                 ClassPath application = new ClassPath(missing)) {
             CompletableFuture<String> connecting = application.connect(server.address());
             if (isAnswered) {
-                await().atMost(PATIENCE).until(() -> connecting.isDone() || server.connectionCount() == 1);
+                await().until(() -> connecting.isDone() || server.connectionCount() == 1);
                 server.expect(OpenSession.class).reply(ClientFixture.opened(ClientFixture.zxid(1), 0, 10));
             }
             assertThat(connecting)
-                    .succeedsWithin(PATIENCE)
+                    .succeedsWithin(SOON)
                     .asString()
                     .isEqualTo(ClientClosedException.class.getName()
                             + ": the client is unusable because libraries on the class path are missing or incompatible: "
@@ -57,15 +56,15 @@ class IncompatibleLibrariesIT {
             try {
                 FluxkeeperClient client = FluxkeeperClient.builder()
                         .addresses(address)
-                        .connectTimeout(PATIENCE) // includes reloading all classes
-                        .requestTimeout(PATIENCE.multipliedBy(2))
+                        .connectTimeout(SOON) // includes reloading all classes
+                        .requestTimeout(SOON.multipliedBy(2))
                         .connect()
-                        .block(PATIENCE);
+                        .block(SOON);
                 return "connected, at " + client.lastSeen();
             } catch (RuntimeException failed) {
                 return failed.toString();
             } finally {
-                TcpResources.disposeLoopsAndConnectionsLater().block(PATIENCE); // private to this class loader
+                TcpResources.disposeLoopsAndConnectionsLater().block(SOON); // private to this class loader
             }
         }
     }

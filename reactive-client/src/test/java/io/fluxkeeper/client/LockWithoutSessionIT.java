@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
@@ -24,7 +25,7 @@ class LockWithoutSessionIT {
                     .expectErrorSatisfies(failure -> assertThat(failure)
                             .isInstanceOf(TimeoutException.class)
                             .hasMessageContaining("the service has not responded"))
-                    .verify(Duration.ofSeconds(20));
+                    .verify(SOON);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.fluxkeeper.client;
 import static io.fluxkeeper.client.ClientFixture.opened;
 import static io.fluxkeeper.client.ClientFixture.stat;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import example.Configuration;
@@ -50,7 +51,7 @@ class ReadmeIT {
                     zxid(5), 0, true, EventType.DATA_CHANGED, ZnodePath.of("/config"), stat(5), bytes("{}")));
             observe.refuse(ClientFixture.refused(ErrorCode.NO_AUTH, 6)); // ends the stream
             server.expect(CloseSession.class).reply(new ServerReply.SessionClosed(zxid(7)));
-            assertThat(sample).failsWithin(java.time.Duration.ofSeconds(10));
+            assertThat(sample).failsWithin(SOON);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rsocket.core.RSocketServer;
@@ -17,13 +18,12 @@ import reactor.netty.tcp.TcpServer;
 
 /** A client that can never connect fails immediately with the reason, instead of waiting for its timeout. */
 class RefusedConnectionIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static CompletableFuture<FluxkeeperClient> connect(String... addresses) {
         return FluxkeeperClient.builder()
                 .addresses(addresses)
-                .requestTimeout(PATIENCE.multipliedBy(2))
-                .connectTimeout(PATIENCE.multipliedBy(2))
+                .requestTimeout(SOON.multipliedBy(2))
+                .connectTimeout(SOON.multipliedBy(2))
                 .connect()
                 .toFuture();
     }
@@ -33,7 +33,7 @@ class RefusedConnectionIT {
         CloseableChannel peer = refusing();
         String address = "127.0.0.1:" + peer.address().getPort();
         assertThat(connect(address))
-                .failsWithin(PATIENCE)
+                .failsWithin(SOON)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(NotReachableException.class)
@@ -52,7 +52,7 @@ class RefusedConnectionIT {
                 .bindNow();
         String address = "127.0.0.1:" + web.port();
         assertThat(connect(address))
-                .failsWithin(PATIENCE)
+                .failsWithin(SOON)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(NotReachableException.class)

@@ -8,11 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single-file program ({@code java Hello.java}) must print its uncaught exception like any other program. */
-@Timeout(120)
 class SingleFileProgramIT {
     @Test
     void singleFileProgramPrintsItsUncaughtException(@TempDir Path directory) throws IOException {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +42,6 @@ import reactor.core.publisher.MonoSink;
  */
 final class TestServer implements AutoCloseable {
     private static final ApiCodec CODEC = ApiCodec.of(ApiCodec.Format.CBOR);
-    private static final long PATIENCE_SECONDS = 30;
 
     /** Filled by an event loop, which must not block on a lock. */
     private final BlockingQueue<Received<?>> received = new LinkedTransferQueue<>();
@@ -113,7 +113,7 @@ final class TestServer implements AutoCloseable {
     /** Waits for the next request and asserts that it has the given type. */
     <Q extends ClientRequest> Received<Q> expect(Class<Q> type) {
         try {
-            Received<?> next = received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            Received<?> next = received.poll(SOON.toSeconds(), TimeUnit.SECONDS);
             assertThat(next).as("a request: " + type.getSimpleName()).isNotNull();
             assertThat(next.request).isInstanceOf(type);
             @SuppressWarnings("unchecked")

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +21,6 @@ import reactor.test.StepVerifier;
 
 /** A setting emits only values that its subtree has held. */
 class TreeValuesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     record Login(String name, String password) {}
 
@@ -62,7 +61,7 @@ class TreeValuesIT {
                 .thenRequest(1)
                 .expectNext(new Login("ann", "secret"))
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test

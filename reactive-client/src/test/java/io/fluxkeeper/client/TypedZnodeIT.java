@@ -3,13 +3,13 @@ package io.fluxkeeper.client;
 import static io.fluxkeeper.client.ClientFixture.refused;
 import static io.fluxkeeper.client.ClientFixture.stat;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -18,7 +18,6 @@ import reactor.test.StepVerifier;
 
 /** The typed streams show a deletion that has left the change log, and so causes no event. */
 class TypedZnodeIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final ClientFixture fixture = new ClientFixture(1);
     private final TypedZnode<Integer> znode = fixture.connect().at("/p").as(Integer.class);
@@ -52,7 +51,7 @@ class TypedZnodeIT {
                 })
                 .expectNext(Optional.empty())
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 
     @Test
@@ -63,6 +62,6 @@ class TypedZnodeIT {
                 .then(() -> sendState(6, "/p", "/p/b"))
                 .expectNext(Map.of("b", 7))
                 .thenCancel()
-                .verify(PATIENCE);
+                .verify(SOON);
     }
 }

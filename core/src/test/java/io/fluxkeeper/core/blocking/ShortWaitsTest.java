@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.blocking;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.awaitility.Awaitility.await;
 
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ class ShortWaitsTest {
                 cancelling.isDone() || waiting.get() != null && waiting.get().getState() == Thread.State.WAITING);
         held.release.countDown();
 
-        cancelling.orTimeout(10, TimeUnit.SECONDS).join();
+        cancelling.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
         holding.join();
     }
 

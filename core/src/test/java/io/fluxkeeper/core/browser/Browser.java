@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.browser;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,7 +27,6 @@ import java.util.regex.Pattern;
 
 /** Headless Chromium, driven by ChromeDriver's HTTP interface (W3C WebDriver). */
 public final class Browser implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final String DRIVER = "chromedriver";
     private static final List<String> ARGS =
             List.of("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage");
@@ -63,7 +63,7 @@ public final class Browser implements AutoCloseable {
         ChildProcess driver =
                 Launcher.command(DRIVER, "--port=0").outputTo(output).start();
         try {
-            Matcher port = await().atMost(PATIENCE).until(() -> PORT.matcher(driver.output()), Matcher::find);
+            Matcher port = await().atMost(SOON).until(() -> PORT.matcher(driver.output()), Matcher::find);
             if (port.group(1) != null) {
                 return new Browser(driver, Integer.parseInt(port.group(1)));
             }
@@ -138,7 +138,7 @@ public final class Browser implements AutoCloseable {
     }
 
     public void awaitText(String selector, String part) {
-        await().atMost(PATIENCE)
+        await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
                 .untilAsserted(() -> org.assertj.core.api.Assertions.assertThat(text(selector))
                         .contains(part));
@@ -180,7 +180,7 @@ public final class Browser implements AutoCloseable {
                         method,
                         body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(JSON.writeValueAsString(body)))
                 .header("Content-Type", "application/json")
-                .timeout(PATIENCE)
+                .timeout(SOON)
                 .build();
         HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
         JsonNode value = JSON.readTree(answer.body()).get("value");

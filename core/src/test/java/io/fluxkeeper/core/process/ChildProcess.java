@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.process;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -22,8 +23,6 @@ public final class ChildProcess implements AutoCloseable {
     /** Long enough that the test's timeout always comes first. */
     static final Duration UNTIL_INTERRUPTED = Duration.ofDays(1);
 
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Process process;
@@ -125,7 +124,7 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Sends a signal such as {@code STOP} or {@code CONT}. */
     public void signal(String name) {
-        Result sent = Launcher.command("kill", "-" + name, pid()).run(SIGNAL_TIMEOUT);
+        Result sent = Launcher.command("kill", "-" + name, pid()).run(SOON);
         if (sent.code() != 0) {
             throw new AssertionError(report("could not be sent SIG" + name + ": " + sent));
         }
@@ -136,7 +135,7 @@ public final class ChildProcess implements AutoCloseable {
         process.destroyForcibly();
         boolean interrupted = Thread.interrupted();
         try {
-            awaitExit(KILL_TIMEOUT);
+            awaitExit(SOON);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LauncherIT {
+    /** Runs out long before the process exits. */
+    private static final Duration BRIEF_WAIT = Duration.ofMillis(10);
+
     @TempDir
     Path directory;
 
@@ -76,7 +79,7 @@ class LauncherIT {
                 shell("echo $((6 * 7)) so far; exec sleep 60").start()) {
             process.awaitLine(line -> line.endsWith("so far"));
 
-            assertThatThrownBy(() -> process.awaitExit(Duration.ofMillis(10)))
+            assertThatThrownBy(() -> process.awaitExit(BRIEF_WAIT))
                     .hasMessageContainingAll("did not exit within 10 ms", "42 so far");
             assertThat(process.awaitExit()).isEqualTo(128 + 9);
         }

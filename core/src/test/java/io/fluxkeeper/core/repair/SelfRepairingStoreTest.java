@@ -31,7 +31,6 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,7 +72,6 @@ class SelfRepairingStoreTest implements SelfRepairingStore.Listener {
     }
 
     @Test
-    @Timeout(600)
     void anyFlippedBitIsRepairedWhileWritesGoOn() throws IOException {
         for (int seed = 0; seed < FILES; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.link;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +28,6 @@ import reactor.netty.resources.LoopResources;
 
 /** Tests host name resolution with a temporary hosts file. No DNS server is queried. */
 class HostResolverTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
 
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.link;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,6 @@ import reactor.netty.resources.LoopResources;
 
 /** Tests connecting to a host with several addresses, some of which are unreachable. */
 class LinkTransportIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration LONG = Duration.ofMinutes(5);
 
     private final LoopResources loops = LoopResources.create("test-dial", 1, true);

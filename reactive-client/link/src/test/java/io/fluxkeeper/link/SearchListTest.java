@@ -1,5 +1,6 @@
 package io.fluxkeeper.link;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +44,6 @@ import reactor.netty.resources.LoopResources;
 
 /** Resolves names with Docker's settings. The only name server is the test's own, on 127.0.0.1. */
 class SearchListTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
     private static final List<String> DOCKER = List.of("search a.test b.test", "options ndots:0");
     private static final Map<String, String> RECORDS = Map.of(
             "peer-1.b.test.", "127.0.0.2",

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,7 +55,7 @@ class ClientTest {
 
         stage.restartService();
 
-        assertThat(early).succeedsWithin(PATIENCE);
+        assertThat(early).succeedsWithin(SOON);
         assertThat(connection.isConnected()).isTrue();
         assertThat(stage.client.raw().exists("/teams/shop/early").block()).isNotNull();
     }
@@ -119,7 +119,7 @@ class ClientTest {
         application.getBean(FluxkeeperClient.class).whoAmI().block();
         stage.killService();
 
-        assertThat(CompletableFuture.runAsync(application::close)).succeedsWithin(PATIENCE);
+        assertThat(CompletableFuture.runAsync(application::close)).succeedsWithin(SOON);
     }
 
     static class OwnCodec {

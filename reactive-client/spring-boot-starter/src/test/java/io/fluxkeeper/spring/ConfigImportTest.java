@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -122,9 +122,7 @@ class ConfigImportTest {
         assertThat(shop.mutable.get().low).isEqualTo(3);
         stage.client.raw().deleteSubtree("/whole").blockLast();
 
-        assertThat(seen)
-                .succeedsWithin(PATIENCE)
-                .isEqualTo(List.of(new Limits(2, 9), new Limits(3, 4), new Limits(1, 9)));
+        assertThat(seen).succeedsWithin(SOON).isEqualTo(List.of(new Limits(2, 9), new Limits(3, 4), new Limits(1, 9)));
     }
 
     @ParameterizedTest

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -68,7 +68,7 @@ class FollowedImportTest {
     static class TypedApplication {}
 
     private static void put(String path, Object value) {
-        stage.client.at(path).put(value).block(PATIENCE);
+        stage.client.at(path).put(value).block(SOON);
     }
 
     @Test
@@ -87,7 +87,7 @@ class FollowedImportTest {
                 Map.of("mail", "{\"to\":\"ann\"}"));
         Setting.of("/typed/app/greeting", String.class)
                 .set(stage.client, written.greeting())
-                .block(PATIENCE);
+                .block(SOON);
         put("/typed/app/timeout", written.timeout());
         put("/typed/app/start", written.start());
         put("/typed/app/day", written.day());
@@ -421,6 +421,6 @@ class FollowedImportTest {
         changes.tryEmitComplete().orThrow();
 
         assertThat(properties.get()).isEqualTo("second");
-        assertThat(values.collectList().block(PATIENCE)).containsExactly("first", "second");
+        assertThat(values.collectList().block(SOON)).containsExactly("first", "second");
     }
 }

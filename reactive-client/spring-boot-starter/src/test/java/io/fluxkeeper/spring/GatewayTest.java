@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,7 +91,7 @@ class GatewayTest {
         assertThat(filterCounts).containsExactly(0);
         assertThat(locator.getPredicates()).hasSize(1);
 
-        stage.client.at(filters).delete().block(Stage.PATIENCE);
+        stage.client.at(filters).delete().block(SOON);
         eventually(() -> assertThat(filterCounts).containsExactly(0, 1));
     }
 

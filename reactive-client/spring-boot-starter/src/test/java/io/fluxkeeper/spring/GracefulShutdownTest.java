@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -112,7 +112,7 @@ class GracefulShutdownTest {
         assertThat(HttpClient.newHttpClient()
                         .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofInputStream())
                         .thenApply(HttpResponse::statusCode))
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(SOON)
                 .isEqualTo(200);
     }
 
@@ -137,7 +137,7 @@ class GracefulShutdownTest {
         boolean waitedForStream = !closed.isDone();
         mayReturn.complete("done");
         events.last.tryEmitEmpty();
-        assertThat(closed).succeedsWithin(PATIENCE);
+        assertThat(closed).succeedsWithin(SOON);
         assertThat(waitedForStream).isTrue();
     }
 
@@ -158,7 +158,7 @@ class GracefulShutdownTest {
         CompletableFuture<String> reactive =
                 jobs.subscribe(Mono.fromFuture(mayReturn, true)).toFuture();
         jobs.endless().onErrorComplete(CancellationException.class).subscribe();
-        assertThat(begun).succeedsWithin(PATIENCE);
+        assertThat(begun).succeedsWithin(SOON);
 
         beginShutdown();
 
@@ -166,8 +166,8 @@ class GracefulShutdownTest {
         assertThat(jobs.ledAtClose()).isTrue();
         assertThat(leadership.officesLed()).containsExactly("blocking", "reactive");
         mayReturn.complete("done");
-        assertThat(interrupted).succeedsWithin(PATIENCE).isEqualTo(false);
-        assertThat(reactive).succeedsWithin(PATIENCE).isEqualTo("done");
+        assertThat(interrupted).succeedsWithin(SOON).isEqualTo(false);
+        assertThat(reactive).succeedsWithin(SOON).isEqualTo("done");
         awaitLeading(next);
     }
 

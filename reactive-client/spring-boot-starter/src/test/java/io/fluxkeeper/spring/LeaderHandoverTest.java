@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -124,24 +124,24 @@ class LeaderHandoverTest {
                         .onErrorComplete(CancellationException.class)
                         .subscribe();
         }
-        assertThat(begun).succeedsWithin(PATIENCE);
+        assertThat(begun).succeedsWithin(SOON);
         List<String> held = lockNodes();
 
         CompletableFuture<Void> resigned =
                 leadership.term("default").orElseThrow().resign().toFuture();
 
-        assertThat(interrupted).succeedsWithin(PATIENCE);
+        assertThat(interrupted).succeedsWithin(SOON);
         assertThat(lockNodes()).isEqualTo(held);
         assertThat(resigned).isNotDone();
         finishWork();
-        assertThat(resigned).succeedsWithin(PATIENCE);
+        assertThat(resigned).succeedsWithin(SOON);
     }
 
     @Test
     void workThatOutlastsTheShutdownTimeoutKeepsLeadership() {
         lead("fluxkeeper.shutdown-timeout=10ms");
         jobs.advised(this::work);
-        assertThat(begun).succeedsWithin(PATIENCE);
+        assertThat(begun).succeedsWithin(SOON);
 
         application.stop();
 
@@ -156,7 +156,7 @@ class LeaderHandoverTest {
                 "spring.task.execution.shutdown.await-termination=true",
                 "spring.task.execution.shutdown.await-termination-period=1m");
         jobs.async(this::work);
-        assertThat(begun).succeedsWithin(PATIENCE);
+        assertThat(begun).succeedsWithin(SOON);
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(application::close);
 
@@ -164,7 +164,7 @@ class LeaderHandoverTest {
         assertThat(lockNodes()).hasSize(1);
         assertThat(leadership.isLeader()).isTrue();
         finishWork();
-        assertThat(closed).succeedsWithin(PATIENCE);
+        assertThat(closed).succeedsWithin(SOON);
         assertThat(interrupted).isNotDone();
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -150,7 +150,7 @@ class LeaderOnlyTest {
                 .then(Mono.fromSupplier(Thread::interrupted))
                 .subscribeOn(Schedulers.boundedElastic())
                 .toFuture();
-        assertThat(begun).succeedsWithin(PATIENCE);
+        assertThat(begun).succeedsWithin(SOON);
         return over;
     }
 
@@ -168,14 +168,14 @@ class LeaderOnlyTest {
         });
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
-        assertThat(interrupted).succeedsWithin(PATIENCE);
+        assertThat(interrupted).succeedsWithin(SOON);
         stage.put("/meanwhile", "");
         assertThat(candidates("default")).hasSize(2);
         assertThat(runs(second)).isFalse();
         assertThat(askedEarly.block()).isNull();
         tidied.complete(null);
 
-        assertThat(CompletableFuture.allOf(work, closed)).succeedsWithin(PATIENCE);
+        assertThat(CompletableFuture.allOf(work, closed)).succeedsWithin(SOON);
         eventually(() -> assertThat(askedEarly.block()).isEqualTo("done"));
     }
 
@@ -191,8 +191,8 @@ class LeaderOnlyTest {
 
         stage.client.raw().deleteSubtree("/leaders/shop/default").blockLast();
 
-        assertThat(blocking).succeedsWithin(PATIENCE).isEqualTo(false);
-        assertThat(reactive).succeedsWithin(PATIENCE).isEqualTo("deposed");
+        assertThat(blocking).succeedsWithin(SOON).isEqualTo(false);
+        assertThat(reactive).succeedsWithin(SOON).isEqualTo("deposed");
         assertThat(cancelled).isTrue();
         eventually(() -> assertThat(jobs.changes()).containsExactly(true, false, true));
         assertThat(runs(instance)).isTrue();

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -64,7 +64,7 @@ class LockRegistryTest {
     @BeforeEach
     void start() {
         application = stage.start("fluxkeeper.session-timeout=6s");
-        application.getBean(FluxkeeperClient.class).raw().sync().block(PATIENCE);
+        application.getBean(FluxkeeperClient.class).raw().sync().block(SOON);
         registry = application.getBean(FluxkeeperLockRegistry.class);
         lock = application.getBean(LockRegistry.class).obtain("order");
     }
@@ -198,7 +198,7 @@ class LockRegistryTest {
             stage.killService();
             initiator.getContext().yield();
 
-            assertThat(leaseAtRevocation).succeedsWithin(PATIENCE).isNotEqualTo(Duration.ZERO);
+            assertThat(leaseAtRevocation).succeedsWithin(SOON).isNotEqualTo(Duration.ZERO);
         } finally {
             initiator.stop();
         }

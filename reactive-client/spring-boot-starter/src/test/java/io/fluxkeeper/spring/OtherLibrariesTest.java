@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.spring.integration.FluxkeeperLockRegistry;
@@ -153,7 +153,7 @@ class OtherLibrariesTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(process.onExit()).succeedsWithin(PATIENCE.multipliedBy(2));
+            assertThat(process.onExit()).succeedsWithin(SOON);
             assertThat(process.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             process.destroyForcibly();

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,7 +43,7 @@ class OverrunningMethodTest {
                         gotTerm.complete(leadership.term("default").isPresent());
                     }));
             try {
-                assertThat(begun).succeedsWithin(PATIENCE);
+                assertThat(begun).succeedsWithin(SOON);
                 service.expireSession(client);
                 eventually(() -> assertThat(jobs.changes()).containsSequence(true, false, true));
                 eventually(() -> assertThat(leadership.term("default")).isPresent());
@@ -51,7 +51,7 @@ class OverrunningMethodTest {
                 reelected.complete(null);
             }
 
-            assertThat(gotTerm).succeedsWithin(PATIENCE).isEqualTo(false);
+            assertThat(gotTerm).succeedsWithin(SOON).isEqualTo(false);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +37,7 @@ class ReactorVersionTest {
                 later.flatMap(ReactorVersionTest::crash),
                 otherLibrary.map(ReactorVersionTest::crash),
                 Mono.fromFuture(future).flatMap(ReactorVersionTest::crash).and(later.map(future::complete)))) {
-            assertThatThrownBy(() -> LOCK.using(stage.client, fence -> work).blockLast(PATIENCE))
+            assertThatThrownBy(() -> LOCK.using(stage.client, fence -> work).blockLast(SOON))
                     .hasCauseInstanceOf(ExceptionInInitializerError.class);
         }
     }
@@ -47,7 +47,7 @@ class ReactorVersionTest {
         Mono<?> nested = Work.blocking(() -> LOCK.acquire(stage.client).block());
 
         assertThat(LOCK.using(stage.client, fence -> nested).then().toFuture())
-                .failsWithin(PATIENCE)
+                .failsWithin(SOON)
                 .withThrowableThat()
                 .withCauseInstanceOf(LockReentryException.class);
     }

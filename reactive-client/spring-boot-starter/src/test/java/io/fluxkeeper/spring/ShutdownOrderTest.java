@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -90,7 +90,7 @@ class ShutdownOrderTest {
             whileClosing.run();
             DistributedLock.of("/farewell")
                     .using(client, fence -> client.at("/").get())
-                    .blockLast(PATIENCE);
+                    .blockLast(SOON);
             events.add("database has used a lock");
         }
     }
@@ -164,7 +164,7 @@ class ShutdownOrderTest {
     }
 
     private static Worker worker(Doing doing) {
-        return Worker.named("a").grace(doing == Doing.FINISHING ? PATIENCE : Duration.ofMillis(1));
+        return Worker.named("a").grace(doing == Doing.FINISHING ? SOON : Duration.ofMillis(1));
     }
 
     private static void awaitLine(DistributedLock lock, int length) {
@@ -183,7 +183,7 @@ class ShutdownOrderTest {
 
     private void close() {
         assertThat(CompletableFuture.runAsync(application::close, work -> new Thread(work).start()))
-                .succeedsWithin(PATIENCE);
+                .succeedsWithin(SOON);
     }
 
     @ParameterizedTest
@@ -201,12 +201,12 @@ class ShutdownOrderTest {
         List<Mono<?>> offers = new ArrayList<>();
         for (DistributedLock held : List.of(LOCK, ELECTION)) {
             if ((held == LOCK ? lock : election) == Doing.WAITING) {
-                Lease lease = held.acquire(stage.client).block(PATIENCE);
+                Lease lease = held.acquire(stage.client).block(SOON);
                 offers.add(lease.release());
             }
         }
-        offers.add(job == Doing.WAITING ? put : Mono.justOrEmpty(put.block(PATIENCE)));
-        offers.add(task == Doing.WAITING ? submit : Mono.justOrEmpty(submit.block(PATIENCE)));
+        offers.add(job == Doing.WAITING ? put : Mono.justOrEmpty(put.block(SOON)));
+        offers.add(task == Doing.WAITING ? submit : Mono.justOrEmpty(submit.block(SOON)));
         use(stage.start(
                 Events.class,
                 "spring.main.web-application-type=reactive",
@@ -230,11 +230,11 @@ class ShutdownOrderTest {
         CompletableFuture<Long> stream = openStream();
         // What was waiting is offered its lock or job while the beans are being destroyed.
         application.getBean(Database.class).whileClosing =
-                () -> Mono.when(offers).then(Mono.delay(LATE)).block(PATIENCE);
+                () -> Mono.when(offers).then(Mono.delay(LATE)).block(SOON);
 
         close();
 
-        assertThat(stream).succeedsWithin(PATIENCE);
+        assertThat(stream).succeedsWithin(SOON);
         assertThat(events).endsWith("database closes", "database has used a lock");
         assertThat(events.subList(0, events.size() - 2)).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(LOCK.line(stage.client).blockFirst()).isEmpty();
@@ -247,7 +247,7 @@ class ShutdownOrderTest {
     void theShutdownTimeoutDoesNotShortenAGracePeriod() {
         use(stage.start(Database.class, "fluxkeeper.shutdown-timeout=50ms"));
         SharedQueue<Integer> queue = SharedQueue.of("/slow", Integer.class);
-        queue.put(stage.client, 1).block(PATIENCE);
+        queue.put(stage.client, 1).block(SOON);
         start(
                 "job",
                 Doing.FINISHING,
@@ -282,7 +282,7 @@ class ShutdownOrderTest {
     void destroyMethodsKeepTheClientWhileWorkIsOverdueAndAnOverdueJobIsNotCommitted() {
         use(stage.start(Database.class, "fluxkeeper.shutdown-timeout=1s"));
         SharedQueue<Integer> queue = SharedQueue.of("/overdue", Integer.class);
-        queue.put(stage.client, 1).block(PATIENCE);
+        queue.put(stage.client, 1).block(SOON);
         CompletableFuture<Integer> mayEnd = new CompletableFuture<>();
         CompletableFuture<Integer> ended = new CompletableFuture<>();
         Mono<Boolean> deaf = Work.blocking(() -> events.add("job begins") && ended.complete(mayEnd.join()));
@@ -302,7 +302,7 @@ class ShutdownOrderTest {
     void aRetryDoesNotRestartWorkThatTheShutdownHasStopped() {
         use(stage.start(Database.class));
         DistributedLock busy = DistributedLock.of("/busy");
-        Lease lease = busy.acquire(stage.client).block(PATIENCE);
+        Lease lease = busy.acquire(stage.client).block(SOON);
         CompletableFuture<Void> streams = Mono.whenDelayError(
                         LOCK.using(client, fence -> work("lock", Doing.OUTLASTING))
                                 .retry(2),
@@ -317,7 +317,7 @@ class ShutdownOrderTest {
         awaitLine(busy, 2);
         application.getBean(Database.class).whileClosing = () -> {
             lease.close();
-            streams.copy().orTimeout(PATIENCE.toSeconds() / 4, TimeUnit.SECONDS).join();
+            streams.copy().orTimeout(SOON.toSeconds() / 4, TimeUnit.SECONDS).join();
         };
 
         close();
@@ -328,7 +328,7 @@ class ShutdownOrderTest {
     @Test
     void aFailedStartStopsTheWorkBeforeABeanIsDestroyed() {
         SharedQueue<Integer> queue = SharedQueue.of("/failed-start", Integer.class);
-        queue.put(stage.client, 1).block(PATIENCE);
+        queue.put(stage.client, 1).block(SOON);
         GenericApplicationContext context = contextWithStarter();
         context.registerBean("database", Database.class, () -> {
             client = context.getBean(FluxkeeperClient.class);
@@ -365,7 +365,7 @@ class ShutdownOrderTest {
     @CsvSource({"'', false", "(inferred), true"})
     void onlyAClientThatTheContextClosesIsShutDown(String destroyMethod, boolean shutDown) {
         FluxkeeperClient own =
-                FluxkeeperClient.builder().addresses(stage.address()).connect().block(PATIENCE);
+                FluxkeeperClient.builder().addresses(stage.address()).connect().block(SOON);
         CompletableFuture<Void> closing = own.closing().toFuture();
         AtomicBoolean begunBeforeTheBeans = new AtomicBoolean();
         GenericApplicationContext context = contextWithStarter();
@@ -375,7 +375,7 @@ class ShutdownOrderTest {
 
         context.close();
 
-        own.close().block(PATIENCE);
+        own.close().block(SOON);
         assertThat(begunBeforeTheBeans.get()).isEqualTo(shutDown);
     }
 
@@ -388,7 +388,7 @@ class ShutdownOrderTest {
             client = own.client();
             events = new CopyOnWriteArrayList<>();
             SharedQueue<Integer> queue = SharedQueue.of("/connection-" + destroyMethod + startFails, Integer.class);
-            queue.put(client, 1).block(PATIENCE);
+            queue.put(client, 1).block(SOON);
             start(
                     "job",
                     Doing.FINISHING,
@@ -414,7 +414,7 @@ class ShutdownOrderTest {
 
     private static GenericApplicationContext contextWithStarter() {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        TestPropertyValues.of("fluxkeeper.addresses=" + stage.address(), "fluxkeeper.shutdown-timeout=" + PATIENCE)
+        TestPropertyValues.of("fluxkeeper.addresses=" + stage.address(), "fluxkeeper.shutdown-timeout=" + SOON)
                 .applyTo(context);
         context.register(ClientOnly.class);
         return context;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,13 +21,13 @@ class StaleImportTest {
     void anApplicationStartsWithoutAQuorumAndReadsAgainOnceThereIsOne() {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
                         2, peer -> peer.set(ConfigKey.READ_ONLY_MODE, "true").set(ConfigKey.READ_WAIT, "1s"))
-                .block(PATIENCE);
+                .block(SOON);
         String address = ensemble.addresses().get(0).toString();
         try {
             FluxkeeperClient client =
-                    FluxkeeperClient.builder().addresses(address).connect().block(PATIENCE);
-            client.at("/app/color").put("blue").then(client.close()).block(PATIENCE);
-            ensemble.stop(new PeerId(2)).then(ensemble.restart(new PeerId(1))).block(PATIENCE);
+                    FluxkeeperClient.builder().addresses(address).connect().block(SOON);
+            client.at("/app/color").put("blue").then(client.close()).block(SOON);
+            ensemble.stop(new PeerId(2)).then(ensemble.restart(new PeerId(1))).block(SOON);
 
             try (var application = stage.start(
                     "fluxkeeper.addresses=" + address,
@@ -38,13 +38,13 @@ class StaleImportTest {
                 assertThat(environment.getProperty("color")).isEqualTo("blue");
                 assertThat(ZnodePropertySource.allOf(environment)).isNotEmpty().allMatch(ZnodePropertySource::isStale);
 
-                ensemble.start(new PeerId(2)).block(PATIENCE);
+                ensemble.start(new PeerId(2)).block(SOON);
 
                 eventually(() ->
                         assertThat(ZnodePropertySource.allOf(environment)).noneMatch(ZnodePropertySource::isStale));
             }
         } finally {
-            ensemble.close().block(PATIENCE);
+            ensemble.close().block(SOON);
         }
     }
 }

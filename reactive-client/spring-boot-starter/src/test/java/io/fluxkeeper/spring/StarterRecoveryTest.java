@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -102,7 +102,7 @@ class StarterRecoveryTest {
         stage.client
                 .at(path)
                 .setAcl(List.of(new Acl(Acl.ALL & ~permissions, Identity.ANYONE)))
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private static void awaitInstance(ApplicationContext application) {
@@ -128,7 +128,7 @@ class StarterRecoveryTest {
             assertThat(rebinder.invalidCount()).isOne();
         }
 
-        stage.client.at("/hidden/limits/high").delete().block(PATIENCE);
+        stage.client.at("/hidden/limits/high").delete().block(SOON);
         stage.put("/hidden/limits/low", "3");
         deny("/hidden/limits", 0);
         deny("/hidden/limits/low", 0);
@@ -213,14 +213,13 @@ class StarterRecoveryTest {
                 stage.start(PORT, "fluxkeeper.discovery.path=/again", "fluxkeeper.discovery.instance-id=a");
         awaitInstance(shop);
         deny("/again/shop", Acl.CREATE);
-        stage.client.at("/again/shop/a").delete().block(PATIENCE);
+        stage.client.at("/again/shop/a").delete().block(SOON);
         eventually(() -> assertThat(log).contains("/again/shop/a", "NO_AUTH"));
 
         deny("/again/shop", 0);
         shop.getBean(FluxkeeperServiceRegistry.class).setStatus(shop.getBean(Registration.class), "DOWN");
 
-        assertThat(stage.client.raw().get("/again/shop/a").block(PATIENCE).text())
-                .contains("DOWN");
+        assertThat(stage.client.raw().get("/again/shop/a").block(SOON).text()).contains("DOWN");
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.fluxkeeper.spring;
 
-import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +38,9 @@ import reactor.core.publisher.Mono;
 /** Work that Spring waits for at shutdown keeps its lock or leadership. */
 @Tag("slow")
 class WorkAtShutdownTest {
+    /** How long a test watches for something that must not happen. */
+    private static final Duration BRIEF_WAIT = Duration.ofSeconds(1);
+
     @RegisterExtension
     static final Stage stage = new Stage();
 
@@ -58,7 +61,7 @@ class WorkAtShutdownTest {
                     mayEnd.join();
                 }),
                 executor);
-        assertThat(begun).succeedsWithin(PATIENCE);
+        assertThat(begun).succeedsWithin(SOON);
         CompletableFuture<Void> successor = DistributedLock.of(path)
                 .using(stage.client, fence -> Mono.empty())
                 .then()
@@ -67,11 +70,11 @@ class WorkAtShutdownTest {
         CompletableFuture<Void> closed =
                 CompletableFuture.runAsync(application::close, work -> new Thread(work).start());
         try {
-            assertThat(successor).failsWithin(Duration.ofSeconds(1)).withThrowableOfType(TimeoutException.class);
+            assertThat(successor).failsWithin(BRIEF_WAIT).withThrowableOfType(TimeoutException.class);
         } finally {
             mayEnd.complete(null);
         }
-        assertThat(CompletableFuture.allOf(job, successor, closed)).succeedsWithin(PATIENCE);
+        assertThat(CompletableFuture.allOf(job, successor, closed)).succeedsWithin(SOON);
     }
 
     private static Consumer<Runnable> underLock(ConfigurableApplicationContext application) {
@@ -199,7 +202,7 @@ class WorkAtShutdownTest {
                 startLeader().getBean(Guarded.class).stream(Flux.just(0, 1).map(n -> 1 / n));
 
         assertThat(guarded.onErrorContinue((failure, value) -> {}).then().toFuture())
-                .failsWithin(PATIENCE)
+                .failsWithin(SOON)
                 .withThrowableThat()
                 .withCauseInstanceOf(ArithmeticException.class);
     }
@@ -217,13 +220,12 @@ class WorkAtShutdownTest {
                 .thenMany(queue.process(client, Worker.named("a").grace(Duration.ofSeconds(1)), taken -> job))
                 .onErrorComplete()
                 .subscribe();
-        assertThat(begun).succeedsWithin(PATIENCE);
+        assertThat(begun).succeedsWithin(SOON);
 
         application.close();
 
         assertThat(cleaned).isDone();
-        assertThat(queue.consume(stage.client, 1, Mono::just).blockFirst(PATIENCE))
-                .isOne();
+        assertThat(queue.consume(stage.client, 1, Mono::just).blockFirst(SOON)).isOne();
     }
 
     /** A bean that jobs need, and that takes a while to close. */

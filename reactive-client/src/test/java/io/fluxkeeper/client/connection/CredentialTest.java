@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.connection;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +18,7 @@ class CredentialTest {
     private CompletableFuture<ClientRequest.Authenticate> read(Credential credential) {
         CompletableFuture<ClientRequest.Authenticate> sent = new CompletableFuture<>();
         loop.execute(() -> credential.read(loop, Duration.ofMillis(30), sent::complete, sent::completeExceptionally));
-        return sent.orTimeout(1, TimeUnit.MINUTES);
+        return sent.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test

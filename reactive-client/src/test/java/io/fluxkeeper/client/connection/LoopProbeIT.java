@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -17,12 +16,9 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The tests control when the event loop runs its tasks and when the probe samples it. */
-@Timeout(120)
 class LoopProbeIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
@@ -44,7 +40,7 @@ class LoopProbeIT {
 
     private LoopProbe ofAWaitingThread() {
         Thread thread = started(this::waitForTheEnd);
-        await().atMost(SOON).until(() -> thread.getState() == Thread.State.WAITING);
+        await().until(() -> thread.getState() == Thread.State.WAITING);
         return new LoopProbe(tasks::add, thread);
     }
 
@@ -80,10 +76,9 @@ class LoopProbeIT {
     void aBlockingSocketCountsAsWaiting() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread thread = started(socket::accept);
-            await().atMost(SOON)
-                    .until(() -> placesAfter(LoopProbe.WAITING_SAMPLES, new LoopProbe(tasks::add, thread))
-                                    .size()
-                            == 1);
+            await().until(() -> placesAfter(LoopProbe.WAITING_SAMPLES, new LoopProbe(tasks::add, thread))
+                            .size()
+                    == 1);
         }
     }
 }

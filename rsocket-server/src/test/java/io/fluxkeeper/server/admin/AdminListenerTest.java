@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +22,6 @@ import reactor.netty.resources.LoopResources;
 
 @Tag("slow")
 class AdminListenerTest {
-    private static final Duration WAIT = Duration.ofSeconds(60);
     private static final int REQUESTS = 50;
 
     @Test
@@ -29,9 +29,9 @@ class AdminListenerTest {
         LoopResources loops = LoopResources.create("admin", 1, true);
         AdminListener listener = new AdminListener(new HealthState(), new PrometheusExporter(null), loops, PortTls.OFF);
         DisposableServer server = Objects.requireNonNull(
-                listener.start(new InetSocketAddress("127.0.0.1", 0)).block(WAIT));
+                listener.start(new InetSocketAddress("127.0.0.1", 0)).block(SOON));
         try (Socket socket = new Socket("127.0.0.1", server.port())) {
-            socket.setSoTimeout((int) WAIT.toMillis());
+            socket.setSoTimeout((int) SOON.toMillis());
             socket.getOutputStream()
                     .write("GET /none HTTP/1.1\r\nHost: a\r\n\r\n"
                             .repeat(REQUESTS)
@@ -48,7 +48,7 @@ class AdminListenerTest {
                     .isLessThanOrEqualTo(1);
         } finally {
             server.disposeNow();
-            loops.disposeLater(Duration.ZERO, WAIT).block(WAIT);
+            loops.disposeLater(Duration.ZERO, SOON).block(SOON);
         }
     }
 

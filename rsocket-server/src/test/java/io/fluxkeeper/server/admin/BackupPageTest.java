@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -50,7 +51,7 @@ class BackupPageTest {
         AtomicBoolean cancelled = new AtomicBoolean();
         Flux<byte[]> slow = Flux.<byte[]>never().doOnCancel(() -> cancelled.set(true));
 
-        assertThatThrownBy(() -> BackupPage.within(Duration.ofMillis(1), slow).blockLast(Duration.ofSeconds(60)))
+        assertThatThrownBy(() -> BackupPage.within(Duration.ofMillis(1), slow).blockLast(SOON))
                 .hasMessageContaining("was not downloaded within");
         await().untilTrue(cancelled);
     }

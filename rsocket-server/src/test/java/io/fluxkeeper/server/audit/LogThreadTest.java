@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.audit;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class LogThreadTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private static final int LINES_MAX =
             (int) (LogThread.BACKLOG_BYTES / LogThread.LINE_BYTES) - 1; // excludes the line that is blocked
@@ -72,7 +72,7 @@ class LogThreadTest {
 
         disk.countDown();
 
-        await().atMost(SOON).until(() -> !told.isEmpty());
+        await().until(() -> !told.isEmpty());
         thread.stop().get(SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(told.get(0)).isPositive();
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.audit;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -47,7 +48,7 @@ class SlowRequestsLimitTest {
         now.addAndGet(TimeUnit.MINUTES.toNanos(1));
         log(2);
 
-        thread.stop().get(20, TimeUnit.SECONDS);
+        thread.stop().get(SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(lines.list).hasSize(SlowRequests.LINES_MAX + 2);
         assertThat(lines.list.get(SlowRequests.LINES_MAX).getFormattedMessage())
                 .endsWith("; 3 similar messages were suppressed");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.NetUtil;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -24,7 +23,7 @@ class FairExecutorTest {
     @BeforeEach
     void occupyTheThread() {
         executor.execute(NetUtil.LOCALHOST4, "", 0, busy::acquireUninterruptibly, () -> {});
-        await().atMost(Duration.ofSeconds(30)).until(busy::hasQueuedThreads);
+        await().until(busy::hasQueuedThreads);
     }
 
     private void submit(String address, String user, int bytes, String label) {
@@ -38,7 +37,7 @@ class FairExecutorTest {
 
     private void runAll(int submitted) {
         busy.release();
-        await().atMost(Duration.ofSeconds(30)).until(() -> ran.size() + rejected.size() == submitted);
+        await().until(() -> ran.size() + rejected.size() == submitted);
     }
 
     /**

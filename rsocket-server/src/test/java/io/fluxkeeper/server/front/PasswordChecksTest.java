@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.front;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.znode.PasswordHash;
@@ -30,7 +31,7 @@ class PasswordChecksTest {
 
     private boolean check(PasswordHash hash, String password) throws InterruptedException {
         submit("anna", hash, password, () -> true);
-        return checked.poll(30, TimeUnit.SECONDS);
+        return checked.poll(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -51,7 +52,7 @@ class PasswordChecksTest {
 
     private static boolean holdsUp(CountDownLatch until) {
         try {
-            assertThat(until.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(until.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             return false;
         } catch (InterruptedException over) {
             return false;
@@ -69,6 +70,6 @@ class PasswordChecksTest {
         });
 
         assertThat(checked).as("answered from the result for another name").isEmpty();
-        assertThat(queued.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(queued.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.load;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -16,7 +17,6 @@ import io.fluxkeeper.server.load.LoadRequest.Kind;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -270,7 +270,6 @@ class LoadMonitorTest {
                     return now;
                 },
                 new SplittableRandom(1));
-        Duration soon = Duration.ofSeconds(30);
         List<CompletableFuture<ServerReply>> running = new ArrayList<>();
         for (int i = 0; i < LoadMonitor.REPORTS_MAX; i++) {
             running.add(monitor.report(Zxid.ZERO, SELF, 1).toFuture());
@@ -280,8 +279,8 @@ class LoadMonitorTest {
                 monitor.report(Zxid.ZERO, SELF, 1).toFuture();
         gate.complete(null);
 
-        assertThat(extra).succeedsWithin(soon).isInstanceOf(ServerReply.Refused.class);
-        running.forEach(each -> assertThat(each).succeedsWithin(soon).isInstanceOf(ServerReply.Load.class));
-        assertThat(monitor.report(Zxid.ZERO, SELF, 1).block(soon)).isInstanceOf(ServerReply.Load.class);
+        assertThat(extra).succeedsWithin(SOON).isInstanceOf(ServerReply.Refused.class);
+        running.forEach(each -> assertThat(each).succeedsWithin(SOON).isInstanceOf(ServerReply.Load.class));
+        assertThat(monitor.report(Zxid.ZERO, SELF, 1).block(SOON)).isInstanceOf(ServerReply.Load.class);
     }
 }

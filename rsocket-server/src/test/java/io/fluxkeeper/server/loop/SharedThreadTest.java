@@ -1,10 +1,10 @@
 package io.fluxkeeper.server.loop;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.local.LocalIoHandler;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +38,7 @@ class SharedThreadTest {
     void socketsArePolledBetweenTheSlowIterationsOfABacklog() {
         thread.execute(() -> iterate(ITERATIONS));
 
-        assertThat(result).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(1);
+        assertThat(result).succeedsWithin(SOON).isEqualTo(1);
     }
 
     private void iterate(int remaining) {

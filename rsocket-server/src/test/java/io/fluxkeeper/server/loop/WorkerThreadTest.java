@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.loop;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -32,7 +32,7 @@ class WorkerThreadTest {
             done.set(true);
             thread.stop();
 
-            assertThat(thread.ended()).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(thread.ended()).succeedsWithin(SOON);
         }
         assertThat(failures).isEmpty();
     }

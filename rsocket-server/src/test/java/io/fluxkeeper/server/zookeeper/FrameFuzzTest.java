@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Every frame must either parse as a request or close the connection with the one expected exception. Use
@@ -38,7 +37,6 @@ class FrameFuzzTest {
     private int refused;
 
     @Test
-    @Timeout(3_600)
     void everyFuzzedFrameYieldsARequestOrOneRejection() {
         for (long seed = FIRST; seed < FIRST + FRAMES; seed++) {
             byte[] bytes = new FrameGenerator(new Random(seed)).frame(KINDS);

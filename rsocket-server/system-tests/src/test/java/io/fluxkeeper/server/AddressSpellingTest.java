@@ -15,14 +15,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Peers list the same machine at different addresses, as behind NAT. */
 @Tag("slow")
-@Timeout(240)
 class AddressSpellingTest {
     @TempDir
     private Path directory;
@@ -81,8 +79,7 @@ class AddressSpellingTest {
             machines.start(3, ConfigKey.ENSEMBLE, outside, 1, 2, 3);
             machines.start(1, 1, 2, 3);
             machines.start(2, 1, 2, 3);
-            await().atMost(LocalMachines.SOON)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .until(() -> hasStoredAnAddress(machines.data(1), first.address() + ":1")
                             && hasStoredAnAddress(machines.data(2), second.address() + ":2"));
             machines.awaitServing(1, 2, 3);
@@ -101,7 +98,6 @@ class AddressSpellingTest {
 
             await("two of their probes")
                     .during(Duration.ofSeconds(5))
-                    .atMost(LocalMachines.SOON)
                     .until(() -> machines.peer(1).status().serving());
             first.heal();
             second.heal();

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +14,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** No client of the admin port can lock out probes or make the peer hold unbounded memory. */
 @Tag("slow")
 class AdminPortLimitsTest {
+    /** Runs out if the connection is still open. */
+    private static final Duration BRIEF_READ = Duration.ofMillis(1);
+
+    /** Shorter than the minute after which the port closes any idle connection. */
+    private static final Duration PROMISED_CLOSE = Duration.ofSeconds(50);
+
     private static final String PROBE = "GET /livez HTTP/1.1\r\nHost: peer\r\n\r\n";
 
     @TempDir
@@ -70,7 +77,7 @@ class AdminPortLimitsTest {
     }
 
     private static boolean isClosed(Socket socket) throws IOException {
-        socket.setSoTimeout(1);
+        socket.setSoTimeout((int) BRIEF_READ.toMillis());
         try {
             socket.getInputStream().readAllBytes();
             return true;
@@ -115,7 +122,7 @@ class AdminPortLimitsTest {
         }
 
         assertProbeIsAnswered();
-        await().atMost(SOON).until(() -> isClosed(idle));
+        await().atMost(PROMISED_CLOSE).until(() -> isClosed(idle));
         peer.client().raw().create("/news", null).block(SOON);
         readUntil(stream, "/news");
     }
@@ -130,7 +137,7 @@ class AdminPortLimitsTest {
         Socket many = send("GET /changes HTTP/1.1\r\n" + authorization + "\r\n"
                 + ("GET /livez HTTP/1.1\r\n" + "a: b\r\n".repeat(100) + "\r\n").repeat(10));
 
-        await().atMost(SOON).until(() -> isClosed(many));
+        await().atMost(PROMISED_CLOSE).until(() -> isClosed(many));
     }
 
     @Test
@@ -140,7 +147,7 @@ class AdminPortLimitsTest {
             send(head + "x".repeat(1_000_000));
         }
 
-        await().atMost(SOON).until(() -> {
+        await().atMost(PROMISED_CLOSE).until(() -> {
             int open = 0;
             for (Socket socket : sockets) {
                 open += isClosed(socket) ? 0 : 1;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +16,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a real peer serves over HTTP, and who may access it. */
 class AdminPortTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -93,7 +92,7 @@ class AdminPortTest {
 
         String created =
                 "fluxkeeper_client_requests_seconds_bucket{outcome=\"OK\",peer=\"1\",route=\"znode.create\",le=\"5.0\"}";
-        await().atMost(SOON).until(() -> get("/metrics").body().contains(created));
+        await().until(() -> get("/metrics").body().contains(created));
         HttpResponse<String> response = get("/metrics");
 
         assertThat(response.headers().firstValue("Content-Type"))
@@ -115,9 +114,8 @@ class AdminPortTest {
 
         String bucket =
                 "fluxkeeper_client_requests_seconds_bucket{outcome=\"OK\",peer=\"1\",route=\"%s\",le=\"5.0\"} 1";
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(get("/metrics").body())
-                        .contains(bucket.formatted("acl.get"), bucket.formatted("zookeeper.other")));
+        await().untilAsserted(() -> assertThat(get("/metrics").body())
+                .contains(bucket.formatted("acl.get"), bucket.formatted("zookeeper.other")));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests admin port access for users that the configuration lists as operators. */
 class AdminPortUsersTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    /** Shorter than the interval of the stream's keep-alive comments. */
+    private static final Duration PROMISED_END = Duration.ofSeconds(10);
+
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @TempDir
@@ -52,9 +55,8 @@ class AdminPortUsersTest {
                 .connect()
                 .block(SOON);
         // A new ensemble supports users only after it raises its semantics version, shortly after startup.
-        await().atMost(SOON)
-                .until(() -> operator.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
+        await().until(() -> operator.admin().settings().block(SOON).settings().stream()
+                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         operator.admin().users().add("anna", "secret").block(SOON);
         operator.admin().users().add("bert", null).block(SOON);
     }
@@ -97,7 +99,7 @@ class AdminPortUsersTest {
         String token = operator.admin().users().addToken("anna", "stream").block(SOON);
         HostPort address = server.adminAddress().orElseThrow();
         try (Socket socket = new Socket(address.host(), address.port())) {
-            socket.setSoTimeout(10_000); // shorter than the interval of the stream's keep-alive comments
+            socket.setSoTimeout((int) PROMISED_END.toMillis());
             socket.getOutputStream()
                     .write(("GET /changes HTTP/1.1\r\nHost: peer\r\nAuthorization: Bearer anna:" + token + "\r\n\r\n")
                             .getBytes(US_ASCII));

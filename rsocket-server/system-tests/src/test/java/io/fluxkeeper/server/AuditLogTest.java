@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -56,7 +57,9 @@ import reactor.core.publisher.Mono;
 /** Tests the audit log of a real peer for operators and for clients of both protocols. */
 @Tag("slow")
 class AuditLogTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
+    /** Slow, but not slow enough to count as hung. */
+    private static final Duration BRIEF_STALL = Duration.ofSeconds(1);
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.fluxkeeper.audit");
@@ -117,7 +120,7 @@ class AuditLogTest {
     }
 
     private void awaitLines(String path, String... expected) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(about(path)).containsExactly(expected));
+        await().untilAsserted(() -> assertThat(about(path)).containsExactly(expected));
     }
 
     private FluxkeeperClient connect() {
@@ -158,12 +161,11 @@ class AuditLogTest {
         assertThat(first.get("address").asText()).startsWith("127.0.0.1:");
         assertThat(first.get("zxid").asText()).matches("\\d+:\\d+");
         String session = first.get("session").asText();
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(lines().stream()
-                                .filter(line -> line.path("session").asText().equals(session))
-                                .map(AuditLogTest::inShort))
-                        .startsWith("session.open OK")
-                        .endsWith("session.close OK"));
+        await().untilAsserted(() -> assertThat(lines().stream()
+                        .filter(line -> line.path("session").asText().equals(session))
+                        .map(AuditLogTest::inShort))
+                .startsWith("session.open OK")
+                .endsWith("session.close OK"));
         assertThat(lines().toString()).doesNotContain("secret", "private");
     }
 
@@ -207,7 +209,7 @@ class AuditLogTest {
             @Override
             protected void append(ILoggingEvent event) {
                 try {
-                    boolean _ = fast.await(1, TimeUnit.SECONDS); // slow, but not slow enough to count as hung
+                    boolean _ = fast.await(BRIEF_STALL.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (InterruptedException nobodyInterruptsIt) {
                     throw new AssertionError(nobodyInterruptsIt);
                 }
@@ -239,12 +241,12 @@ class AuditLogTest {
             }
             long fit = MemoryBudgets.ofThisJvm().auditBacklog() / (operations * AuditTrail.lineBytes("/absent"));
             assertThat(fit).isBetween(1L, multis / 2L);
-            await().atMost(SOON).until(() -> answered.get() >= fit);
+            await().until(() -> answered.get() >= fit);
             bystander.raw().create("/absent-not", null).block(SOON);
             fast.countDown();
 
-            await().atMost(SOON).until(() -> answered.get() == multis);
-            await().atMost(SOON).untilAsserted(() -> assertThat(written).hasValue(multis * operations + 1));
+            await().until(() -> answered.get() == multis);
+            await().untilAsserted(() -> assertThat(written).hasValue(multis * operations + 1));
         } finally {
             fast.countDown();
             logger.detachAppender(slow);
@@ -279,10 +281,9 @@ class AuditLogTest {
             awaitLines(created, "znode.create OK", "znode.set OK", "znode.delete NOT_APPLIED");
             awaitLines("/absent", "znode.delete NO_NODE");
         }
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(lines().stream().map(AuditLogTest::inShort))
-                        .startsWith("session.open OK", "auth OK")
-                        .endsWith("session.close OK"));
+        await().untilAsserted(() -> assertThat(lines().stream().map(AuditLogTest::inShort))
+                .startsWith("session.open OK", "auth OK")
+                .endsWith("session.close OK"));
         JsonNode last = lines().get(lines().size() - 1);
         assertThat(last.get("protocol").asText()).isEqualTo("zookeeper");
         assertThat(last.get("identities").toString()).isEqualTo("[\"ip:127.0.0.1\",\"digest:bob:x\"]");
@@ -304,9 +305,8 @@ class AuditLogTest {
             assertThat(socket.getInputStream().read()).isZero();
         }
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(lines().stream().map(AuditLogTest::inShort))
-                        .containsExactly("session.open OK", "session.expire OK"));
+        await().untilAsserted(() -> assertThat(lines().stream().map(AuditLogTest::inShort))
+                .containsExactly("session.open OK", "session.expire OK"));
         assertThat(lines().get(1).get("session")).isEqualTo(lines().get(0).get("session"));
     }
 
@@ -345,10 +345,8 @@ class AuditLogTest {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         }
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(about("POST /znode?path=/a"))
-                        .singleElement()
-                        .isIn("admin OUTCOME_UNKNOWN", "admin OK"));
+        await().untilAsserted(() ->
+                assertThat(about("POST /znode?path=/a")).singleElement().isIn("admin OUTCOME_UNKNOWN", "admin OK"));
     }
 
     private void get(String path, String token) throws Exception {

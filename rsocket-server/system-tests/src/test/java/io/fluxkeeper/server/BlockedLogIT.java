@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -17,12 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A server process whose standard error is a pipe that nothing reads. */
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlockedLogIT {
     @TempDir
     private Path directory;
@@ -101,12 +100,12 @@ class BlockedLogIT {
     }
 
     private String awaitOutput(String text) {
-        return await().atMost(LocalMachines.SOON)
+        return await().atMost(SOON)
                 .until(() -> Files.readString(directory.resolve("output")), output -> output.contains(text));
     }
 
     private void assertExitCode(int code) throws InterruptedException {
-        assertThat(process.waitFor(LocalMachines.SOON.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
                 .as("the process has exited")
                 .isTrue();
         assertThat(process.exitValue()).isEqualTo(code);

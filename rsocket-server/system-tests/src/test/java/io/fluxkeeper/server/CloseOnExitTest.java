@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,15 +8,11 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a terminated process loses its ephemeral znodes long before its session would expire. */
-@Timeout(180)
 class CloseOnExitTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String HELD = "/held";
 
     @Test
@@ -29,8 +26,7 @@ class CloseOnExitTest {
         try (ChildProcess holder = Launcher.java("-XX:TieredStopAtLevel=1")
                 .main(ExitingProcess.class, address, HELD)
                 .start()) {
-            await().atMost(SOON)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(exists(client)).as(holder.output()).isTrue());
             holder.terminate();
             holder.awaitExit(SOON);

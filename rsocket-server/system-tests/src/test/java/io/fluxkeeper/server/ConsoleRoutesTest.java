@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,7 +25,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,10 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Tests the HTTP routes that the console and scripts use, on a real peer. */
-@Timeout(60)
 @Tag("slow")
 class ConsoleRoutesTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final BodyPublisher NOTHING = BodyPublishers.noBody();
 
@@ -64,8 +61,7 @@ class ConsoleRoutesTest {
                 .block(SOON);
         server.ready().block(SOON);
         token = Files.readString(directory.resolve("operator.token")).strip();
-        await().atMost(SOON)
-                .until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
+        await().until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
     }
 
     @AfterAll

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -10,7 +11,6 @@ import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.server.config.ConfigKey;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +21,6 @@ import reactor.core.publisher.Flux;
 
 /** Tests the warnings about uses of the API that released programs may rely on, but that can lose data. */
 class DataLossWarningsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.fluxkeeper");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,7 +21,6 @@ import io.rsocket.transport.netty.client.TcpClientTransport;
 import io.rsocket.util.DefaultPayload;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests embedded peers with real disks and sockets through a plain RSocket client. */
 class EmbeddedTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
     Path directory;
@@ -112,10 +111,10 @@ class EmbeddedTest {
                 .block(SOON);
         try {
             ensemble.ready().block(SOON);
-            await().atMost(SOON).until(() -> ensemble.leader().isPresent());
+            await().until(() -> ensemble.leader().isPresent());
             PeerId leader = ensemble.leader().orElseThrow();
             ensemble.kill(leader).block(SOON);
-            await().atMost(SOON).until(() -> ensemble.leader().isPresent());
+            await().until(() -> ensemble.leader().isPresent());
             assertThat(ensemble.leader().orElseThrow()).isNotEqualTo(leader);
             assertThat(ensemble.peer(leader)).isEmpty();
             ensemble.start(leader).block(SOON).ready().block(SOON);

@@ -1,12 +1,13 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.time.Duration;
 
 /** Holds an ephemeral znode until it is stopped. */
 final class ExitingProcess {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private ExitingProcess() {}
 

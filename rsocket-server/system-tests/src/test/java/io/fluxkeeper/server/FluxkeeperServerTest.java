@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,11 +11,9 @@ import io.fluxkeeper.server.config.ConfigKey;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class FluxkeeperServerTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
 
     private final FakeComponents parts = new FakeComponents();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +22,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 
 /**
@@ -32,13 +32,11 @@ import reactor.core.publisher.Flux;
  * <p>For a larger run, use {@code -Dherd.peers=5 -Dherd.sessions=2000 -Dherd.watches=50 -Dherd.quietSeconds=10}. It
  * needs five peers because each accepts 1,000 connections per address.
  */
-@Timeout(600)
 class HerdFreeFailOverTest {
     private static final int PEERS = Integer.getInteger("herd.peers", 3);
     private static final int SESSIONS = Integer.getInteger("herd.sessions", 40);
     private static final int WATCHES = Integer.getInteger("herd.watches", 10);
     private static final Duration QUIET = Duration.ofSeconds(Integer.getInteger("herd.quietSeconds", 0));
-    private static final Duration SOON = Duration.ofSeconds(120);
     private static final Set<String> OPENS = Set.of(Routes.SESSION_OPEN.name());
     private static final Set<String> READS = Set.of(
             Routes.ZNODE_GET.name(),
@@ -76,19 +74,19 @@ class HerdFreeFailOverTest {
                 }
             }
             setAll(writer);
-            await().atMost(SOON).until(() -> events.get() >= SESSIONS * WATCHES);
+            await().until(() -> events.get() >= SESSIONS * WATCHES);
             writer.raw().get(path(0)).block(SOON);
             assertThat(count(READS, peer -> true)).as("the meters count reads").isEqualTo(1);
 
-            await().atMost(SOON).until(() -> ensemble.leader().isPresent());
+            await().until(() -> ensemble.leader().isPresent());
             PeerId leader = ensemble.leader().orElseThrow();
             Predicate<String> survives = peer -> !peer.equals(leader.toString());
             long reads = count(READS, survives);
             long opens = count(OPENS, survives);
             ensemble.kill(leader).block(SOON);
             setAll(writer);
-            await().atMost(SOON).until(() -> events.get() >= 2 * SESSIONS * WATCHES);
-            await().atMost(QUIET.plusSeconds(10)).during(QUIET).until(wrong::isEmpty);
+            await().until(() -> events.get() >= 2 * SESSIONS * WATCHES);
+            await().atMost(SOON.plus(QUIET)).during(QUIET).until(wrong::isEmpty);
 
             assertThat(wrong).isEmpty();
             assertThat(events).hasValue(2 * SESSIONS * WATCHES);

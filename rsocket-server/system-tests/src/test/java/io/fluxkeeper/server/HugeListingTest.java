@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -7,13 +8,11 @@ import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.znode.CreateMode;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A client lists more children than fit in its heap and gets a consistent view, while another client keeps reading.
@@ -21,13 +20,11 @@ import org.junit.jupiter.api.Timeout;
  * <p>For a larger run, use {@code -Dlisting.children=1000000 -Dlisting.heap=64m}. The test prints the p99 read latency
  * before and during the listing.
  */
-@Timeout(600)
 @Tag("slow")
 class HugeListingTest {
     private static final int CHILDREN = Integer.getInteger("listing.children", 50_000);
     private static final String HEAP = System.getProperty("listing.heap", "24m");
     private static final int PER_MULTI = 1_000;
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @Test
     void listingDoesNotHoldAllNamesInMemory() throws Exception {

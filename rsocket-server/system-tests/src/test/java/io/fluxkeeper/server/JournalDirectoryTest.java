@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,18 +12,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a peer whose journal is on a separate disk. */
-@Timeout(120)
 class JournalDirectoryTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final String SEGMENTS = "journal-";
     private static final String VALUES = "values-";
     private static final String MOVE_THEM = "move the files journal-* and values-* to the journal directory";
@@ -57,10 +54,9 @@ class JournalDirectoryTest {
 
     private static void write(FluxkeeperServer server, String path) {
         FluxkeeperClient client = clientOf(server);
-        await().atMost(SOON)
-                .until(() -> client.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
-                                && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
+        await().until(() -> client.admin().settings().block(SOON).settings().stream()
+                .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
+                        && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
         client.raw().create(path, valueOf(path)).block(SOON);
         client.close().block(SOON);
     }
@@ -76,7 +72,7 @@ class JournalDirectoryTest {
     /** Writes until the previous run's segment is trimmed, which leaves it behind as a blob file. */
     private void awaitValueFile(FluxkeeperServer server, String in) {
         FluxkeeperClient client = clientOf(server);
-        await().atMost(SOON).until(() -> {
+        await().until(() -> {
             client.at("/busy").put(null).block(SOON);
             return !filesIn(in, VALUES).isEmpty();
         });

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,13 +10,11 @@ import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
-import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Writes a value near the configured limit in one request, and reads it back when it exceeds one reply. */
 class LargeValueTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
     void valueLargerThanAReplyIsReadableFromAnotherPeer() {

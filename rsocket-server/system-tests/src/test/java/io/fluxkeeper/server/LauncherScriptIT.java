@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the launcher's choices. The JVM prints its flags instead of running a jar, and the archiver is a stand-in. */
 @Tag("slow")
-@Timeout(90)
 class LauncherScriptIT {
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
 
@@ -227,10 +224,8 @@ class LauncherScriptIT {
     private List<Path> awaitEntries() throws IOException {
         try (Stream<Path> listed = Files.list(cache.resolve("classes"))) {
             List<Path> entries = listed.toList();
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(entries)
-                            .allSatisfy(
-                                    entry -> assertThat(entry.resolve("runs")).isNotEmptyFile()));
+            await().untilAsserted(() -> assertThat(entries)
+                    .allSatisfy(entry -> assertThat(entry.resolve("runs")).isNotEmptyFile()));
             return entries;
         }
     }

@@ -1,8 +1,9 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
-import java.time.Duration;
 
 /** Lists the children of a znode and prints their count. Runs in a separate process so that its heap can be limited. */
 final class ListingProcess {
@@ -14,7 +15,7 @@ final class ListingProcess {
                 .addresses(args[0])
                 .withoutSession()
                 .connect()
-                .block(Duration.ofSeconds(60));
+                .block(SOON);
         long count = 0;
         String last = "";
         for (String name : client.raw()
@@ -26,7 +27,7 @@ final class ListingProcess {
             last = name;
             count++;
         }
-        client.close().block(Duration.ofSeconds(10));
+        client.close().block(SOON);
         System.out.println(count + " names");
         System.exit(0);
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -33,7 +34,7 @@ import reactor.core.publisher.Mono;
 
 /** Numbered machines, each with ports and a data directory, that run real peers in this process with any id and flags. */
 final class LocalMachines implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(90);
+    static final Duration SOON = Waits.SOON;
 
     private static final int COUNT = 6;
 

@@ -1,6 +1,5 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LocalMachines.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,13 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real peers whose {@code --ensemble} disagrees with the stored member list: stale flags, copies, renumbering and typos. */
-@Timeout(300)
 @Tag("slow")
 class MemberAddressesTest {
     @TempDir
@@ -64,12 +61,11 @@ class MemberAddressesTest {
             machines.ask(
                     1,
                     client -> client.admin().members().change(Map.of(2, machines.address(2), 3, machines.address(3))));
-            await().atMost(SOON)
-                    .until(() -> machines
-                            .ask(1, client -> client.admin().members().list())
-                            .members()
-                            .stream()
-                            .allMatch(ServerReply.Member::votes));
+            await().until(() -> machines
+                    .ask(1, client -> client.admin().members().list())
+                    .members()
+                    .stream()
+                    .allMatch(ServerReply.Member::votes));
             machines.awaitServing(2, 3);
             awaitDurableList(machines, 1, 2, 3);
 
@@ -106,7 +102,7 @@ class MemberAddressesTest {
             machines.awaitServing(2, 3);
             for (int machine = 1; machine <= 3; machine++) {
                 int asked = machine;
-                await().atMost(SOON).untilAsserted(() -> {
+                await().untilAsserted(() -> {
                     assertThat(machines.get(asked, "/readyz").body()).contains("in contact with another ensemble");
                     assertThat(machines.get(asked, "/metrics").body())
                             .containsPattern("fluxkeeper_peers_foreign\\S* [12]");
@@ -121,8 +117,7 @@ class MemberAddressesTest {
             machines.start(1, 1, 2, 3);
             machines.awaitServing(1);
             assertThat(machines.names(1)).containsExactly("a");
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(noteAt(machines, 2)).isNull());
+            await().untilAsserted(() -> assertThat(noteAt(machines, 2)).isNull());
         }
     }
 
@@ -153,9 +148,7 @@ class MemberAddressesTest {
     void standaloneCloneAdvertisesNoAddressOfTheOriginalEnsemble(String consensus) throws Exception {
         try (LocalMachines machines = new LocalMachines(directory, consensus)) {
             startWithList(machines);
-            await().atMost(SOON)
-                    .untilAsserted(
-                            () -> assertThat(zooKeeperConfig(machines, 3)).contains("server.1", "server.2"));
+            await().untilAsserted(() -> assertThat(zooKeeperConfig(machines, 3)).contains("server.1", "server.2"));
             awaitDurableList(machines, 3);
             machines.stop(3);
             machines.copy(3, 6);
@@ -166,9 +159,7 @@ class MemberAddressesTest {
 
             assertThat(machines.names(1)).containsExactly("a");
             assertThat(addressesAt(machines, 6)).containsExactly(null, null, machines.address(6));
-            await().atMost(SOON)
-                    .untilAsserted(
-                            () -> assertThat(zooKeeperConfig(machines, 6)).doesNotContain("server."));
+            await().untilAsserted(() -> assertThat(zooKeeperConfig(machines, 6)).doesNotContain("server."));
         }
     }
 
@@ -193,17 +184,14 @@ class MemberAddressesTest {
 
             machines.awaitServing(4, 5, 6);
             assertThat(machines.names(5)).containsExactly("a");
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(noteAt(machines, 4))
-                            .contains("`fluxkeeper ensemble "
-                                    + machines.flag(4, 5, 6).replace(',', ' ') + "`"));
+            await().untilAsserted(() -> assertThat(noteAt(machines, 4))
+                    .contains("`fluxkeeper ensemble " + machines.flag(4, 5, 6).replace(',', ' ') + "`"));
             machines.ask(
                     4,
                     client -> client.admin()
                             .members()
                             .change(Map.of(1, machines.address(4), 2, machines.address(5), 3, machines.address(6))));
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(noteAt(machines, 5)).isNull());
+            await().untilAsserted(() -> assertThat(noteAt(machines, 5)).isNull());
         }
     }
 
@@ -221,17 +209,15 @@ class MemberAddressesTest {
 
             machines.stop(2);
             machines.awaitServing(1, 3);
-            await().atMost(SOON)
-                    .untilAsserted(() ->
-                            machines.ask(1, client -> client.admin().members().change(typo)));
+            await().untilAsserted(() ->
+                    machines.ask(1, client -> client.admin().members().change(typo)));
             awaitDurableList(machines, 1, 3);
             machines.stop(1);
             machines.start(2, 1, 2, 3);
 
             machines.awaitServing(2, 3);
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(noteAt(machines, 3))
-                            .contains("`fluxkeeper ensemble 2=" + machines.address(2) + "`"));
+            await().untilAsserted(() ->
+                    assertThat(noteAt(machines, 3)).contains("`fluxkeeper ensemble 2=" + machines.address(2) + "`"));
         }
     }
 

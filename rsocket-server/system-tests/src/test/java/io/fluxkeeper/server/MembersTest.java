@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,15 +21,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Adds and removes voters and observers of an in-process ensemble while a client keeps working. */
-@Timeout(120)
 class MembersTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private EmbeddedEnsemble ensemble;
     private FluxkeeperClient client;
@@ -97,8 +95,7 @@ class MembersTest {
 
         PeerId going = ensemble.leader().orElseThrow();
         client.admin().members().change(Map.of(going.value(), "none")).block(SOON);
-        await().atMost(SOON)
-                .until(() -> !ensemble.peer(going).orElseThrow().status().serving());
+        await().until(() -> !ensemble.peer(going).orElseThrow().status().serving());
         removed.set(true);
 
         assertThat(written).succeedsWithin(SOON);
@@ -128,7 +125,7 @@ class MembersTest {
             Disposable watch = far.watch(WatchSpec.subtree("/")).subscribe(seen::add);
             far.raw().create("/b", new byte[] {3}).block(SOON);
             client.raw().set("/b", new byte[] {4}).block(SOON);
-            await().atMost(SOON).until(() -> seen.size() >= 2);
+            await().until(() -> seen.size() >= 2);
             assertThat(far.raw().get("/b").block(SOON).data()).containsExactly(4);
             watch.dispose();
 

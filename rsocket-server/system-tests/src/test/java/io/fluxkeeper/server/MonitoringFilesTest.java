@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the packaged dashboard and alerts use only metrics that a peer exports. */
 @Tag("slow")
 class MonitoringFilesTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final Path FILES = Path.of("src/package/monitoring");
     private static final Pattern METRIC = Pattern.compile("\\b(?:fluxkeeper|jvm|process)_[a-z_]+\\b");
 
@@ -56,8 +55,7 @@ class MonitoringFilesTest {
             System.gc(); // the GC pause metric appears after the first collection
 
             assertThat(named).hasSizeGreaterThan(20);
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(metricsIn(told(server))).containsAll(named));
+            await().untilAsserted(() -> assertThat(metricsIn(told(server))).containsAll(named));
         } finally {
             server.kill().block(SOON);
             TestPorts.giveBack(ports);

@@ -14,11 +14,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unpacks the package into a path with spaces, and runs its launcher through a symlink from another directory. */
-@Timeout(90)
 @Tag("slow")
 class PackageIT {
     private static final String READY = ": clients at ";
@@ -74,7 +72,6 @@ class PackageIT {
     }
 
     @Test
-    @Timeout(300)
     void launcherUsesTheClassDataSharingArchive() throws Exception {
         assertThat(run(command(temporary, unpacked.resolve("bin/archive-classes"))))
                 .isEmpty();

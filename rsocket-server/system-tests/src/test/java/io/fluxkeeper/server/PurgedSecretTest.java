@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,18 +22,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A purged secret leaves every file of an idle peer with default settings. */
 @Tag("slow")
 class PurgedSecretTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
+    /** How soon after the start no file may have the secret. */
+    private static final Duration PROMISED_ERASURE = Duration.ofSeconds(90);
+
     private static final String SECRET = "hunter2-";
     private static final String LARGE = "kept".repeat(2_000);
 
     @Test
-    @Timeout(180)
     void noFileHasTheSecretEvenIfThePeerRestartsFirst(@TempDir Path data) throws IOException {
         Zxid before;
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble(data)) {
@@ -52,7 +53,7 @@ class PurgedSecretTest {
         }
 
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble(data)) {
-            await().atMost(Duration.ofSeconds(90))
+            await().atMost(PROMISED_ERASURE)
                     .pollInterval(Duration.ofSeconds(1))
                     .ignoreException(NoSuchFileException.class)
                     .untilAsserted(() -> assertThat(filesWithSecret(data)).isEmpty());

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a peer that admits only authenticated users and operators, with one user configured as an operator. */
 @Tag("slow")
 class RequiredAccessTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     @TempDir
     private Path data;
@@ -51,9 +50,8 @@ class RequiredAccessTest {
         server.ready().block(SOON);
         FluxkeeperClient operator =
                 client("super", Files.readString(data.resolve("operator.token")).strip());
-        await().atMost(SOON)
-                .until(() -> operator.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
+        await().until(() -> operator.admin().settings().block(SOON).settings().stream()
+                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         operator.admin().users().add("anna", "secret").block(SOON);
         operator.admin().users().add("bert", "secret").block(SOON);
     }

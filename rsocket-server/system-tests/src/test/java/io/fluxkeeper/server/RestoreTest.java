@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,7 +34,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -44,10 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Restores a backup that contains a live session and a member list. Covers late peers, lost disks and operator
  * mistakes. {@code -Drestore.all=true} tries every start order.
  */
-@Timeout(300)
 @Tag("slow")
 class RestoreTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<String> ALGORITHMS = List.of("zab", "multi-paxos");
 
     @TempDir
@@ -67,7 +65,7 @@ class RestoreTest {
                 FluxkeeperServer peer = old.peer(new PeerId(1)).orElseThrow();
                 FluxkeeperClient client = FluxkeeperClient.builder()
                         .addresses(peer.clientAddress().toString())
-                        .sessionTimeout(SOON)
+                        .sessionTimeout(Duration.ofMinutes(1))
                         .connect()
                         .block(SOON);
                 client.multi()

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +14,6 @@ import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.tool.RestoreCommand;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +24,6 @@ import reactor.core.publisher.Mono;
 
 /** Three in-process peers to be restored from a backup. The test starts each one explicitly. */
 public final class RestoredPeers implements AutoCloseable {
-    private static final Duration SOON = Duration.ofSeconds(120);
 
     private final List<Integer> ports = TestPorts.take(6);
     private final Map<Integer, FluxkeeperServer> running = new TreeMap<>();

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lost majority returns with its old data, after a survivor has continued with {@code --accept-loss}. */
 @Tag("slow")
-@Timeout(240)
 class ReturningMajorityTest {
     private static final String SUPERSEDED = "the ensemble has continued without this peer";
 
@@ -143,7 +141,6 @@ class ReturningMajorityTest {
             int[] excluded = staysListed ? new int[] {1, 2} : new int[] {1, 2, 3};
             awaitSuperseded(machines, excluded);
             await().during(Duration.ofSeconds(6))
-                    .atMost(Duration.ofSeconds(20))
                     .until(() -> IntStream.of(excluded)
                             .noneMatch(old -> machines.peer(old).status().serving()));
         }
@@ -167,8 +164,7 @@ class ReturningMajorityTest {
 
             machines.start(2, 1, 2, 3);
 
-            await().atMost(LocalMachines.SOON)
-                    .until(() -> machines.get(2, "/readyz").body().contains("list its id at another address"));
+            await().until(() -> machines.get(2, "/readyz").body().contains("list its id at another address"));
             machines.start(2, 1, 5, 6);
             machines.awaitServing(5);
             assertThat(machines.peer(2).status().serving()).isFalse();
@@ -195,9 +191,8 @@ class ReturningMajorityTest {
 
             machines.stop(6);
             machines.start(3, 1, 2, 3);
-            await().atMost(LocalMachines.SOON)
-                    .until(() -> machines.peer(3).status().serving()
-                            || machines.get(3, "/readyz").body().contains("list its id at another address"));
+            await().until(() -> machines.peer(3).status().serving()
+                    || machines.get(3, "/readyz").body().contains("list its id at another address"));
             assertThat(machines.peer(3).status().serving()).isFalse();
             machines.start(3, 1, 2, 6);
 

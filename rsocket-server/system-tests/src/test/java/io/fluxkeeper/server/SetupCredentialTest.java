@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -122,10 +122,9 @@ class SetupCredentialTest {
         try {
             assertThatThrownBy(() -> whoAmI(password("anna", "wrong"))).isNotNull();
             whoAmI(password("anna", "secret"));
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(List.copyOf(lines.list).toString())
-                            .contains("operation=auth path=\"user\" result=NO_AUTH", "\"user:anna\"")
-                            .contains("operation=auth path=\"user\" result=OK"));
+            await().untilAsserted(() -> assertThat(List.copyOf(lines.list).toString())
+                    .contains("operation=auth path=\"user\" result=NO_AUTH", "\"user:anna\"")
+                    .contains("operation=auth path=\"user\" result=OK"));
         } finally {
             audit.detachAppender(lines);
         }

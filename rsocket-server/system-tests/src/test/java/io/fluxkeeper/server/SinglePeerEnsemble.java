@@ -10,6 +10,7 @@ import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A single-peer ensemble with both client ports. Closing it also closes the test's clients. */
 public final class SinglePeerEnsemble implements AutoCloseable {
-    public static final Duration SOON = Duration.ofSeconds(60);
+    public static final Duration SOON = Waits.SOON;
 
     /** Long enough that no session expires on a busy machine. */
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(60);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /** Tests the slow request log of a real peer whose disk or replica stalls. */
 @Tag("slow")
 class SlowRequestsTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final int HELD_UP_MILLIS = 600;
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(SlowRequests.class);
@@ -66,8 +65,7 @@ class SlowRequestsTest {
 
     /** Waits for a log line with the given prefix. */
     private String awaitLine(String begin) {
-        return await().atMost(SOON)
-                .until(
+        return await().until(
                         () -> List.copyOf(lines.list).stream()
                                 .map(ILoggingEvent::getFormattedMessage)
                                 .filter(line -> line.startsWith("slow request: " + begin))

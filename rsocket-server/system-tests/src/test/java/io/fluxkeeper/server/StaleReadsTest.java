@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.Test;
 /** The Java client reads from the last of three peers, with {@link Freshness#allowStale}. */
 @Tag("slow")
 class StaleReadsTest {
-    private static final Duration SOON = Duration.ofSeconds(40);
     private static final PeerId SURVIVOR = new PeerId(1);
 
     private final Queue<Zxid> staleAt = new ConcurrentLinkedQueue<>();
@@ -50,9 +50,8 @@ class StaleReadsTest {
         String token = Files.readString(ensemble.dataDirectory(SURVIVOR).resolve(Operators.TOKEN_FILE))
                 .strip();
         FluxkeeperClient operator = client(builder -> builder.authenticate("super", token));
-        await().atMost(SOON)
-                .until(() -> operator.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
+        await().until(() -> operator.admin().settings().block(SOON).settings().stream()
+                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         operator.at("/config/color").put("blue").block(SOON);
         return operator;
     }
@@ -68,15 +67,14 @@ class StaleReadsTest {
 
     private void loseQuorum() {
         ensemble.kill(new PeerId(2)).then(ensemble.kill(new PeerId(3))).block(SOON);
-        await().atMost(SOON)
-                .until(() -> client(FluxkeeperClientBuilder::withoutSession)
-                                .at("/")
-                                .exists()
-                                .timeout(Duration.ofMillis(500))
-                                .onErrorReturn(false)
-                                .map(read -> !read)
-                                .block(SOON)
-                        && !ensemble.peer(SURVIVOR).orElseThrow().status().serving());
+        await().until(() -> client(FluxkeeperClientBuilder::withoutSession)
+                        .at("/")
+                        .exists()
+                        .timeout(Duration.ofMillis(500))
+                        .onErrorReturn(false)
+                        .map(read -> !read)
+                        .block(SOON)
+                && !ensemble.peer(SURVIVOR).orElseThrow().status().serving());
     }
 
     private ZnodeHandle stale(FluxkeeperClient client, String path) {
@@ -119,7 +117,7 @@ class StaleReadsTest {
         assertThat(stale(client, "/config").acl().block(SOON).entries()).containsExactly(Acl.OPEN);
         assertThat(stale(client, "/config/size").history().block(SOON).revisions())
                 .hasSize(1);
-        await().atMost(SOON).until(() -> {
+        await().until(() -> {
             stale(client, "/config").exists().block(SOON);
             return client.leaseLeft().isZero();
         });

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -274,17 +274,17 @@ class TlsTest {
                 OF_LENIENT.get("fluxkeeper.plain.connections").tag("from", from).gauge();
         FunctionCounter opened =
                 OF_LENIENT.get("fluxkeeper.plain.opened").tag("from", from).functionCounter();
-        await().atMost(SOON).until(() -> open.value() == 0);
+        await().until(() -> open.value() == 0);
         double before = opened.count();
 
         assertThat(new TlsTestClient(ca, ann).isAnswered(port, TLS_1_3, Port.CLIENTS.request()))
                 .isTrue();
         try (Socket plain = new Socket(port.host(), port.port())) {
             plain.getOutputStream().write(0);
-            await().atMost(SOON).until(() -> open.value() == 1);
+            await().until(() -> open.value() == 1);
         }
 
-        await().atMost(SOON).until(() -> open.value() == 0);
+        await().until(() -> open.value() == 0);
         assertThat(opened.count()).isEqualTo(before + 1);
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import io.fluxkeeper.client.UserAccounts;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A running client whose token is replaced. */
 @Tag("slow")
 class TokenRotationTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
 
     @Test
     void theClientNamesTheRefusalAndReturnsWithTheNewToken(@TempDir Path data) throws IOException {
@@ -31,8 +30,7 @@ class TokenRotationTest {
             client.raw().create("/mine", null, CreateMode.EPHEMERAL).block(SOON);
 
             String next = users.addToken("app", "job").block(SOON);
-            await().atMost(SOON)
-                    .until(() -> client.connectionRefusal().orElse("").contains("NO_AUTH: the user or token"));
+            await().until(() -> client.connectionRefusal().orElse("").contains("NO_AUTH: the user or token"));
             file.set(next);
 
             assertThat(client.raw().exists("/mine").block(SOON)).isNotNull();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,6 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +28,6 @@ import reactor.core.publisher.Flux;
 
 /** Tests that one trace covers a request in the client, in the serving peer and in that peer's logs. */
 class TracesTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     /** Each span as "observation name, route, trace id". */
     private final List<String> spans = new CopyOnWriteArrayList<>();
@@ -110,9 +109,8 @@ class TracesTest {
             expected.add("fluxkeeper.calls " + route + " " + parent(trace));
             expected.add("fluxkeeper.requests " + route + " " + parent(trace));
         });
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(spans.stream().filter(span -> span.contains(" " + route + " ")))
-                        .containsExactlyInAnyOrderElementsOf(expected));
+        await().untilAsserted(() -> assertThat(spans.stream().filter(span -> span.contains(" " + route + " ")))
+                .containsExactlyInAnyOrderElementsOf(expected));
     }
 
     @Test
@@ -132,10 +130,9 @@ class TracesTest {
     void serverLogsIncludeTheTraceId() {
         client.raw().create("/a", null).block(SOON);
 
-        await().atMost(SOON)
-                .until(() -> List.copyOf(lines.list).stream()
-                        .map(ILoggingEvent::getFormattedMessage)
-                        .anyMatch(line -> line.contains("operation=znode.create path=\"/a\"")
-                                && line.contains(" trace=" + "0".repeat(31) + "1 ")));
+        await().until(() -> List.copyOf(lines.list).stream()
+                .map(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.contains("operation=znode.create path=\"/a\"")
+                        && line.contains(" trace=" + "0".repeat(31) + "1 ")));
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -21,15 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
 /** Large accidents and full logs at a real peer. It uses only the interfaces of release 0.5.0, which fails each test. */
 @Tag("long")
-@Timeout(300)
 class UndoAtFullSizeTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
 
     private SinglePeerEnsemble peer;
     private FluxkeeperClient client;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
-import static io.fluxkeeper.server.acceptance.Installation.DEADLINE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +35,7 @@ record ApiClient(RSocket socket) implements AutoCloseable {
                 .dataMimeType("application/json")
                 .metadataMimeType("message/x.rsocket.routing.v0")
                 .connect(transport)
-                .block(DEADLINE));
+                .block(SOON));
     }
 
     /** The reply or the error, as JSON. In the request, single quotes stand for double quotes. */
@@ -46,7 +46,7 @@ record ApiClient(RSocket socket) implements AutoCloseable {
     }
 
     String call(String route, String request) {
-        return send(route, request).block(DEADLINE);
+        return send(route, request).block(SOON);
     }
 
     /** Sends a request many times without waiting for replies. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -200,7 +201,7 @@ class CertificatesIT extends Installation {
                 .arguments("--ca", certificates.export("PKCS12", "two", false, "ca"))
                 .environment("FLUXKEEPER_KEY_PASSWORD", "one")
                 .environment("FLUXKEEPER_CA_PASSWORD", "two")
-                .run(DEADLINE);
+                .run(SOON);
         assertThat(result.code()).as(result.output()).isZero();
     }
 
@@ -220,7 +221,7 @@ class CertificatesIT extends Installation {
     private static SSLSession handshake(HostPort port, Path own) throws IOException {
         try (SSLSocket socket = (SSLSocket)
                 new TlsTestClient(ca, own).context().getSocketFactory().createSocket(port.host(), port.port())) {
-            socket.setSoTimeout((int) DEADLINE.toMillis());
+            socket.setSoTimeout((int) SOON.toMillis());
             socket.startHandshake();
             return socket.getSession();
         }
@@ -228,7 +229,7 @@ class CertificatesIT extends Installation {
 
     private static String plainAnswer(HostPort port) throws IOException {
         try (Socket socket = new Socket(port.host(), port.port())) {
-            socket.setSoTimeout((int) DEADLINE.toMillis());
+            socket.setSoTimeout((int) SOON.toMillis());
             socket.getOutputStream().write(RUOK);
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }
@@ -237,7 +238,7 @@ class CertificatesIT extends Installation {
     private static String ensemblePage(LaunchedPeer peer) throws IOException {
         try (Socket socket =
                 new TlsTestClient(ca, valid).context().getSocketFactory().createSocket("127.0.0.1", peer.adminPort)) {
-            socket.setSoTimeout((int) DEADLINE.toMillis());
+            socket.setSoTimeout((int) SOON.toMillis());
             socket.getOutputStream()
                     .write("GET /ensemble HTTP/1.1\r\nHost: peer\r\nConnection: close\r\n\r\n"
                             .getBytes(StandardCharsets.US_ASCII));

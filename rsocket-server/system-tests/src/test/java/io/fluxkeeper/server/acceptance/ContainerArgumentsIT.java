@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -109,7 +110,7 @@ class ContainerArgumentsIT {
                         program, arguments.isEmpty() ? instruction("CMD") : List.of(arguments.split(" ")))
                 .directory(directory);
         variables.forEach(container::environment);
-        ChildProcess.Result result = container.run(Installation.DEADLINE);
+        ChildProcess.Result result = container.run(SOON);
         assertThat(result.code()).as(result.output()).isZero();
         return result.output().strip().replace(directory.toRealPath().toString(), "/data");
     }

@@ -17,6 +17,12 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class EnsembleIT extends Installation {
+    /** An isolated peer stops waiting for the others after ten times initTicks, which is 30 seconds by default. */
+    private static final Duration PROMISED_RECOVERY = Duration.ofSeconds(25);
+
+    /** The process waits for {@code shutdownTimeout} plus five seconds, which is 15 seconds by default. */
+    private static final Duration PROMISED_STOP = Duration.ofSeconds(14);
+
     private static final int LEADING = 2;
 
     @Test
@@ -118,13 +124,12 @@ class EnsembleIT extends Installation {
         for (LaunchedPeer peer : peers) {
             peer.kill();
         }
-        // An isolated peer stops waiting for the others after ten times initTicks, which is 30 seconds by default.
         leader.set("acceptLoss", true)
                 .set("timing.pingTicks", 2)
                 .set("timing.syncTicks", 6)
                 .set("timing.initTicks", 6);
         leader.launch().awaitListening();
-        await().atMost(Duration.ofSeconds(25)).until(() -> leader.metric("fluxkeeper_serving") == 1);
+        await().atMost(PROMISED_RECOVERY).until(() -> leader.metric("fluxkeeper_serving") == 1);
         leader.api().set("/a", 1);
     }
 
@@ -148,8 +153,7 @@ class EnsembleIT extends Installation {
 
         peer.debugger().suspend("fluxkeeper-replica");
 
-        // The process waits for the timeout plus five seconds, which is 15 seconds by default.
-        assertThat(peer.requestStop()).succeedsWithin(Duration.ofSeconds(14));
+        assertThat(peer.requestStop()).succeedsWithin(PROMISED_STOP);
     }
 
     /** Creates the peers without starting them. */

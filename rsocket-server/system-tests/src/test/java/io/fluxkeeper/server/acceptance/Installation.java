@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.net.Socket;
@@ -22,17 +23,14 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The unpacked archive, and the processes that a test starts from it. */
-@Timeout(180)
 abstract class Installation {
-    /**
-     * The deadline for anything that must happen. To show that a duration was shortened, a test repeats the timed action so
-     * often that the default duration would exceed this deadline.
-     */
-    static final Duration DEADLINE = Duration.ofSeconds(40);
+    /** To show that a key has shortened a duration, a test repeats the timed action so often that the default would exceed this. */
+    static final Duration PROMISED_BY_KEY = Duration.ofSeconds(40);
+
+    static final Duration DEADLINE = Waits.SOON;
 
     /** How long a test watches for something that must not happen. */
     static final Duration QUIET = Duration.ofMillis(1_500);
@@ -51,7 +49,6 @@ abstract class Installation {
     record Result(int code, String output) {}
 
     @BeforeAll
-    @Timeout(300)
     static void install() throws IOException {
         home = ReleaseArchive.shared();
     }

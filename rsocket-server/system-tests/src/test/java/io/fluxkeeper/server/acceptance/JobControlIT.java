@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -67,7 +68,7 @@ class JobControlIT extends ShellScripts {
         await().until(() -> file("started") != null);
         lock.terminate();
         assertLockIsKeptUntilTheWorkerFinishes(QUIET.multipliedBy(3));
-        assertThat(lock.awaitExit(DEADLINE)).isEqualTo(143);
+        assertThat(lock.awaitExit(SOON)).isEqualTo(143);
     }
 
     /** {@code timeout} signals first its child and then the whole process group, as systemd does. */
@@ -79,17 +80,17 @@ class JobControlIT extends ShellScripts {
         timeout.signal("ALRM"); // makes its time run out
 
         assertLockIsKeptUntilTheWorkerFinishes(QUIET);
-        assertThat(timeout.awaitExit(DEADLINE)).isEqualTo(143);
+        assertThat(timeout.awaitExit(SOON)).isEqualTo(143);
     }
 
     @Test
     void sigtermEndsAStreamWithItsOwnExitCode() throws Exception {
-        client.at("/a").put("running").block(DEADLINE);
+        client.at("/a").put("running").block(SOON);
         ChildProcess timeout = startScript("exec timeout --preserve-status 10m fluxkeeper mirror /a copy");
         await().until(() -> file("copy") != null);
         timeout.signal("ALRM");
 
-        assertThat(timeout.awaitExit(DEADLINE)).isEqualTo(143);
+        assertThat(timeout.awaitExit(SOON)).isEqualTo(143);
     }
 
     /** Without its native library, the command line cannot adopt orphans and must find them by their environment. */
@@ -99,13 +100,13 @@ class JobControlIT extends ShellScripts {
         ChildProcess lock = startScript("FLUXKEEPER_OPTS=%s exec fluxkeeper lock /l -- sh -c '(%s sh worker &); exit 7'"
                 .formatted(Objects.toString(options, ""), Objects.toString(wrapper, "")));
         assertLockIsKeptUntilTheWorkerFinishes(QUIET);
-        assertThat(lock.awaitExit(DEADLINE)).isEqualTo(7);
+        assertThat(lock.awaitExit(SOON)).isEqualTo(7);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"INT", "USR1", "KILL", "STOP"})
     void noSignalLeavesTheJobRunningUnderTheNextHolder(String signal) throws Exception {
-        client.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 6_000L)).block(DEADLINE);
+        client.admin().changeSettings(Map.of("sessionTimeoutMillisMax", 6_000L)).block(SOON);
         ChildProcess lock = startScript(
                 "exec setsid fluxkeeper lead /l -- bash -c 'set -m; (trap \"\" INT HUP; exec sh worker) & wait'");
         awaitWorker();
@@ -120,7 +121,7 @@ class JobControlIT extends ShellScripts {
     @ParameterizedTest
     @ValueSource(strings = {"lock /l -- sh worker", "mirror /a pid"})
     void aTypedCtrlCEndsTheCallingScriptToo(String command) throws Exception {
-        client.at("/a").put("running").block(DEADLINE);
+        client.at("/a").put("running").block(SOON);
         write("caller", "fluxkeeper " + command + "\ntouch continued\n");
 
         Result terminal = script("""
@@ -143,7 +144,7 @@ class JobControlIT extends ShellScripts {
             lock.awaitLine(("got " + signal)::equals);
         }
         lock.terminate();
-        assertThat(lock.awaitExit(DEADLINE)).isEqualTo(143);
+        assertThat(lock.awaitExit(SOON)).isEqualTo(143);
         assertThat(lock.output()).contains("killing what did not end in time");
         assertThat(workerRuns()).isFalse();
     }
@@ -154,8 +155,8 @@ class JobControlIT extends ShellScripts {
         ChildProcess holder = startScript(command);
         awaitWorker();
         assertThat(script(command).code()).isEqualTo(75);
-        client.raw().deleteSubtree("/l", true).block(DEADLINE);
-        assertThat(holder.awaitExit(DEADLINE)).isEqualTo(76);
+        client.raw().deleteSubtree("/l", true).block(SOON);
+        assertThat(holder.awaitExit(SOON)).isEqualTo(76);
         assertThat(holder.output()).contains("limit the session timeout to 1m", "znode was deleted");
     }
 
@@ -181,9 +182,9 @@ class JobControlIT extends ShellScripts {
         ChildProcess lead =
                 startScript("exec fluxkeeper lead /l -- sh -c 'trap \"\" TERM; sh worker & " + server + "'");
         awaitWorker();
-        nextHolder().get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+        nextHolder().get(SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(workerRuns()).isFalse();
-        assertThat(lead.awaitExit(DEADLINE)).isEqualTo(code);
+        assertThat(lead.awaitExit(SOON)).isEqualTo(code);
     }
 
     @ParameterizedTest
@@ -207,7 +208,7 @@ class JobControlIT extends ShellScripts {
     }
 
     private void awaitContenders(int count) {
-        await().until(() -> client.raw().exists("/l").block(DEADLINE).numChildren() == count);
+        await().until(() -> client.raw().exists("/l").block(SOON).numChildren() == count);
     }
 
     @Test
@@ -219,8 +220,8 @@ class JobControlIT extends ShellScripts {
             standby.signal(signal);
         }
         standby.awaitLine(line -> line.contains("waiting for /l"));
-        leader.release().block(DEADLINE);
-        assertThat(standby.awaitExit(DEADLINE)).isEqualTo(7);
+        leader.release().block(SOON);
+        assertThat(standby.awaitExit(SOON)).isEqualTo(7);
     }
 
     @Test
@@ -255,8 +256,8 @@ class JobControlIT extends ShellScripts {
     @CsvSource({"touch terminated; exit, perl was stopped", "touch terminated, perl could not be stopped"})
     void aWrappedJobGetsSigtermWhenTheLockIsDeleted(String onSigterm, String message) throws Exception {
         ChildProcess lock = startWrappedWorker("lock", onSigterm);
-        client.raw().deleteSubtree("/l", true).block(DEADLINE);
-        assertThat(lock.awaitExit(DEADLINE)).isOne();
+        client.raw().deleteSubtree("/l", true).block(SOON);
+        assertThat(lock.awaitExit(SOON)).isOne();
         assertThat(file("terminated")).isNotNull();
         assertThat(lock.output()).contains(message);
     }
@@ -271,11 +272,11 @@ class JobControlIT extends ShellScripts {
     void aLeaderQueuesAgainOnceItsSurvivorHasEnded() throws Exception {
         ChildProcess lead = startWrappedWorker("lead", "true");
         String survivor = file("pid");
-        client.raw().deleteSubtree("/l", true).block(DEADLINE);
+        client.raw().deleteSubtree("/l", true).block(SOON);
         lead.awaitLine(line -> line.contains("could not be stopped"));
         await().during(QUIET).until(() -> survivor.equals(file("pid")));
         write("finish", "");
-        assertThat(lead.awaitExit(DEADLINE)).isZero();
+        assertThat(lead.awaitExit(SOON)).isZero();
         assertThat(file("pid")).isNotEqualTo(survivor);
     }
 
@@ -283,8 +284,8 @@ class JobControlIT extends ShellScripts {
     void aLeaderExitsIfItsSurvivorOutlastsTheGracePeriod() throws Exception {
         ChildProcess lead = startWrappedWorker("lead --grace 1s", "true");
         String survivor = file("pid");
-        client.raw().deleteSubtree("/l", true).block(DEADLINE);
-        assertThat(lead.awaitExit(DEADLINE)).isOne();
+        client.raw().deleteSubtree("/l", true).block(SOON);
+        assertThat(lead.awaitExit(SOON)).isOne();
         assertThat(lead.output()).contains("not starting perl again", "(" + survivor.strip() + ")");
         assertThat(file("pid")).isEqualTo(survivor);
     }

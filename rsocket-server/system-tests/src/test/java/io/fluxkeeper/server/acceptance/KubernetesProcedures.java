@@ -11,10 +11,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs the commands of rsocket-server/docs/kubernetes.md, word for word. Use {@code .ci/long kubernetes}. */
-@Timeout(900)
 class KubernetesProcedures extends Installation {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
     private static final String UPGRADE = "helm upgrade fluxkeeper kubernetes/chart --reuse-values ";

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
-import static io.fluxkeeper.server.acceptance.Installation.DEADLINE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.acceptance.Installation.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -152,7 +152,7 @@ final class LaunchedPeer {
     }
 
     int exitCode() {
-        return process.awaitExit(DEADLINE);
+        return process.awaitExit(SOON);
     }
 
     /** Sends SIGKILL. */
@@ -184,7 +184,7 @@ final class LaunchedPeer {
 
     HttpResponse<String> admin(String path) throws IOException, InterruptedException {
         URI page = URI.create("http://127.0.0.1:" + adminPort + path);
-        return HTTP.send(HttpRequest.newBuilder(page).timeout(DEADLINE).build(), HttpResponse.BodyHandlers.ofString());
+        return HTTP.send(HttpRequest.newBuilder(page).timeout(SOON).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     /** The sum of the series that have this name and all these labels, such as {@code lane="live"}. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +39,7 @@ class LimitsIT extends Installation {
         assertThat(Flux.range(0, 100)
                         .concatMap(i -> api.send("znode.multi", ApiClient.creates(500, "/n-")))
                         .any(reply -> reply.contains("TREE_FULL"))
-                        .block(DEADLINE))
+                        .block(SOON))
                 .as("the tree is full before it has 50,000 znodes")
                 .isTrue();
         assertThat(api.tryCreate("/too-large", 400_000)).contains("TOO_LARGE");
@@ -53,9 +54,7 @@ class LimitsIT extends Installation {
 
         peer.set("replica.treeBytesMax", "8KiB").jvmOption("-Xmx128m").start();
 
-        await().atMost(DEADLINE)
-                .untilAsserted(
-                        () -> assertThat(peer.log()).contains("limit of 8192", "TREE_FULL", "at least -Xmx256m"));
+        await().untilAsserted(() -> assertThat(peer.log()).contains("limit of 8192", "TREE_FULL", "at least -Xmx256m"));
     }
 
     @Test
@@ -104,11 +103,11 @@ class LimitsIT extends Installation {
         assertThat(Flux.range(0, 9)
                         .concatMap(i -> api.send("znode.get", READ_FROM_THE_FUTURE))
                         .collectList()
-                        .block(DEADLINE))
+                        .block(PROMISED_BY_KEY))
                 .allMatch(reply -> reply.contains("READ_TIMEOUT"));
         assertThat(api.sendMany(100, "znode.get", READ_FROM_THE_FUTURE)
                         .collectList()
-                        .block(DEADLINE))
+                        .block(SOON))
                 .anyMatch(reply -> reply.contains("TOO_BUSY"));
 
         Disposable writer = Flux.interval(Duration.ofMillis(10))
@@ -120,12 +119,12 @@ class LimitsIT extends Installation {
                             .filter(item -> item.contains("bookmark"))
                             .take(45)
                             .count()
-                            .block(DEADLINE))
+                            .block(PROMISED_BY_KEY))
                     .isEqualTo(45);
             StepVerifier.create(api.socket().requestStream(ApiClient.payload("watch", "{'path':'/busy'}")), 1)
                     .expectNextCount(1)
                     .expectErrorMatches(error -> error.getMessage().contains("SUBSCRIBER_STALLED"))
-                    .verify(DEADLINE);
+                    .verify(SOON);
         } finally {
             writer.dispose();
         }
@@ -197,7 +196,7 @@ class LimitsIT extends Installation {
                 peer.api().sendMany(reads, "znode.get", "{'path':'/a'}").last().toFuture();
         await().until(() -> peer.metric("fluxkeeper_mailbox_waiting", "lane=\"clients\"") >= reads);
         replica.resume();
-        assertThat(done).succeedsWithin(DEADLINE);
+        assertThat(done).succeedsWithin(SOON);
         return peer.metric("fluxkeeper_replica_drain_count") - before;
     }
 
@@ -216,6 +215,6 @@ class LimitsIT extends Installation {
         return Flux.range(0, watches)
                 .flatMap(i -> api.watch("{'path':'/watched-" + i + "'}"), watches)
                 .filter(item -> item.contains("\"code\""))
-                .blockFirst(DEADLINE);
+                .blockFirst(SOON);
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -38,15 +39,15 @@ class LoadBalancerIT extends Installation {
         FluxkeeperClient holder = FluxkeeperClient.builder()
                 .addresses(peers.get(2).address())
                 .connect()
-                .block(DEADLINE);
+                .block(SOON);
         try {
-            DistributedLock.of("/l").acquire(holder).block(DEADLINE);
+            DistributedLock.of("/l").acquire(holder).block(SOON);
             all.assertThat(fluxkeeper(connect, token, "holders", "/l").output())
                     .contains(peers.get(2).address());
             all.assertThat(fluxkeeper(connect, token, "clients", "--all").output())
                     .contains(peers.get(2).address() + "  127.0.0.1:");
         } finally {
-            holder.close().block(DEADLINE);
+            holder.close().block(SOON);
         }
         all.assertThat(fluxkeeper(connect, token, "ensemble").output())
                 .contains("leads")

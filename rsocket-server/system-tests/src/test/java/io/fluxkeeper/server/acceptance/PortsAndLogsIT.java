@@ -94,8 +94,7 @@ class PortsAndLogsIT extends Installation {
                 "--web.listen-address=127.0.0.1:" + port);
         peer.awaitServing();
 
-        await().atMost(DEADLINE.multipliedBy(3))
-                .pollInterval(QUIET)
+        await().pollInterval(QUIET)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> {
                     assertThat(prometheus.isAlive()).as(Files.readString(log)).isTrue();

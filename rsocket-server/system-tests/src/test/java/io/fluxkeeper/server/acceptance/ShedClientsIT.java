@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
@@ -63,7 +64,7 @@ class ShedClientsIT extends Installation {
                     .as("six ZooKeeper clients and the native one")
                     .isEqualTo(7);
             clients.get(0).create("/flag", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-            assertThat(notified.await(DEADLINE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(notified.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } finally {
             for (ZooKeeper client : clients) {
                 client.close();

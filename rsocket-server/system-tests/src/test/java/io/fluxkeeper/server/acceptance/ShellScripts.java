@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.server.FluxkeeperServer;
@@ -20,20 +22,20 @@ abstract class ShellScripts extends Installation {
         server = FluxkeeperServer.builder()
                 .set(ConfigKey.ADMIN, "127.0.0.1:0")
                 .start()
-                .block(DEADLINE);
-        server.ready().block(DEADLINE);
+                .block(SOON);
+        server.ready().block(SOON);
         client = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
                 .connect()
-                .block(DEADLINE);
-        await().until(() -> client.admin().settings().block(DEADLINE).settings().stream()
+                .block(SOON);
+        await().until(() -> client.admin().settings().block(SOON).settings().stream()
                 .anyMatch(setting -> setting.name().equals("enforceAcls")));
     }
 
     @AfterEach
     void stopPeer() {
-        client.close().block(DEADLINE);
-        server.stop().block(DEADLINE);
+        client.close().block(SOON);
+        server.stop().block(SOON);
     }
 
     ChildProcess startScript(String script) throws IOException {
@@ -57,7 +59,7 @@ abstract class ShellScripts extends Installation {
 
     Result script(String script) throws IOException {
         ChildProcess process = startScript(script);
-        return new Result(process.awaitExit(DEADLINE.multipliedBy(3)), process.output());
+        return new Result(process.awaitExit(SOON), process.output());
     }
 
     /** Returns the contents of a file in the scripts' directory; null if it does not exist. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,7 +35,7 @@ class StorageIT extends Installation {
         assertThat(journal).isDirectoryContaining("glob:**/journal-*");
 
         Set<Double> freeBytes = new HashSet<>();
-        await().until(() -> {
+        await().atMost(PROMISED_BY_KEY).until(() -> {
             Files.write(directory.resolve("filler"), new byte[8_192], CREATE, APPEND);
             freeBytes.add(peer.metric("fluxkeeper_disk_free_bytes"));
             return freeBytes.size() > 45;
@@ -104,7 +105,7 @@ class StorageIT extends Installation {
         api.call("znode.multi", ApiClient.creates(600, "/history/n-"));
 
         double commits = peer.metric(COMMITS);
-        await().until(() -> {
+        await().atMost(PROMISED_BY_KEY).until(() -> {
             api.set("/history", 1);
             return peer.metric(COMMITS) > commits + 5;
         });
@@ -125,7 +126,7 @@ class StorageIT extends Installation {
                     .during(QUIET)
                     .until(() -> !oldChange.isDone());
             store.resume();
-            assertThat(oldChange).succeedsWithin(DEADLINE);
+            assertThat(oldChange).succeedsWithin(SOON);
 
             debugger.suspend("fluxkeeper-store");
             // The replica flushes its dirty rows to the store once it has 32,768 of them, or earlier.

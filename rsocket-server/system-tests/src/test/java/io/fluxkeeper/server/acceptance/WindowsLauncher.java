@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
@@ -7,27 +8,23 @@ import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs {@code fluxkeeper.cmd} with a JDK for Windows under Wine: {@code .ci/long windows}. */
-@Timeout(600)
 class WindowsLauncher extends Installation {
-    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
 
     /** Ends the processes in this test's Wine prefix. */
     @AfterEach
     void killWindowsProcesses() {
-        wine("wineserver", "--kill").run(DEADLINE);
-        wine("wineserver", "--wait").run(DEADLINE);
+        wine("wineserver", "--kill").run(SOON);
+        wine("wineserver", "--wait").run(SOON);
     }
 
     @Test
     void aPeerIsBackedUpKilledAndRestored() throws IOException {
-        wine("wineboot", "--init").run(COMMAND_TIMEOUT);
+        wine("wineboot", "--init").run(SOON);
         ReleaseArchive.unpack(directory.resolve("Program Files (x86)"));
         String client = "127.0.0.1:" + port();
         String admin = "127.0.0.1:" + port();
@@ -38,7 +35,7 @@ class WindowsLauncher extends Installation {
             succeed("-c " + client + " create /greeting \"hello, R&D!\"");
             succeed("backup saved --admin " + admin + " --token-file \"server data\\operator.token\"");
             ChildProcess.Result second =
-                    cmd("server --data \"server data\" --client 127.0.0.1:0").run(COMMAND_TIMEOUT);
+                    cmd("server --data \"server data\" --client 127.0.0.1:0").run(SOON);
             assertThat(second.output()).contains("in use by another process");
             assertThat(second.code()).isOne();
             killWindowsProcesses();
@@ -56,7 +53,7 @@ class WindowsLauncher extends Installation {
     }
 
     private String succeed(String arguments) throws IOException {
-        ChildProcess.Result result = cmd(arguments).run(COMMAND_TIMEOUT);
+        ChildProcess.Result result = cmd(arguments).run(SOON);
         assertThat(result.code()).as("%s: %s", arguments, result.output()).isZero();
         return result.output();
     }

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Operators;
@@ -41,7 +42,7 @@ import reactor.netty.tcp.TcpClient;
 
 /** A listener on a free port, backed by a scripted replica, with plain RSocket clients. */
 final class ApiServer implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(10);
+    static final Duration SOON = Waits.SOON;
 
     /** The server has a single event loop, so that any blocking call shows up in every test. */
     private static final LoopResources LOOPS = LoopResources.create("server", 1, true);

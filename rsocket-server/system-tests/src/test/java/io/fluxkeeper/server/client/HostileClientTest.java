@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.client;
 
-import static io.fluxkeeper.server.client.ApiServer.SOON;
+import static io.fluxkeeper.core.timeout.Waits.NEVER;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.client.ApiServer.ask;
 import static io.fluxkeeper.server.client.ApiServer.refusal;
 import static io.fluxkeeper.server.client.ApiServer.request;
@@ -54,7 +55,7 @@ class HostileClientTest {
 
     /** Returns limits small enough for tests to reach. */
     private static ClientLimits limits() {
-        return limits(3, 2, 2, SOON, 8 << 20);
+        return limits(3, 2, 2, NEVER, 8 << 20);
     }
 
     private static ClientLimits limits(
@@ -214,7 +215,7 @@ class HostileClientTest {
     @Test
     void connectionOverTheHandshakeLimitIsClosedImmediately() throws Exception {
         server.close();
-        server = serve(limits(0, 0, 2, SOON, 8 << 20));
+        server = serve(limits(0, 0, 2, NEVER, 8 << 20));
         try (RawClient first = new RawClient(server.listening.tcpAddress());
                 RawClient second = new RawClient(server.listening.tcpAddress())) {
             await().until(() -> gauge("handshakes") == 2);
@@ -244,7 +245,7 @@ class HostileClientTest {
     @Test
     void setupOverTheConnectionLimitIsRejectedUntilASlotIsFree() {
         server.close();
-        server = serve(limits(2, 0, 5, SOON, 8 << 20));
+        server = serve(limits(2, 0, 5, NEVER, 8 << 20));
         RSocket first = server.connect();
         ask(first, "znode.sync", "{}");
         ask(server.connect(), "znode.sync", "{}");
@@ -298,7 +299,7 @@ class HostileClientTest {
     @Test
     void nonReadingClientIsMarkedCongestedUntilItReads() throws Exception {
         server.close();
-        server = serve(limits(3, 2, 2, SOON, 64 << 20));
+        server = serve(limits(3, 2, 2, NEVER, 64 << 20));
         int items = 2_500; // more than the kernel's socket buffers hold
         try (RawClient client = new RawClient(server.listening.tcpAddress())) {
             client.setup().watch(Integer.MAX_VALUE);
@@ -382,7 +383,7 @@ class HostileClientTest {
     @Test
     void largeFramesOfManyClientsWaitForMemory() {
         server.close();
-        server = serve(new ApiServer(limits(0, 0, 100, SOON, 8 << 20), TWO_LOOPS));
+        server = serve(new ApiServer(limits(0, 0, 100, NEVER, 8 << 20), TWO_LOOPS));
         List<RSocket> clients =
                 Collections.nCopies(40, 0).stream().map(i -> server.connect()).toList();
         String large = "a".repeat(500_000);
@@ -402,7 +403,7 @@ class HostileClientTest {
     @Test
     void incompleteLargeFramesAreBoundedAndOtherClientsAreServed() throws Exception {
         server.close();
-        server = serve(new ApiServer(limits(0, 0, 100, SOON, 8 << 20), TWO_LOOPS));
+        server = serve(new ApiServer(limits(0, 0, 100, NEVER, 8 << 20), TWO_LOOPS));
         LeakCollector.requireNoLeak();
         RSocket neighbour = server.connect();
         String large = "{\"path\":\"/" + "a".repeat(3_000) + "\"}";

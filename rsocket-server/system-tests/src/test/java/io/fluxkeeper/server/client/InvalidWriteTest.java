@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.client;
 
-import static io.fluxkeeper.server.client.ApiServer.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.client.ApiServer.ask;
 import static io.fluxkeeper.server.client.ApiServer.refusal;
 import static io.fluxkeeper.server.client.ApiServer.request;

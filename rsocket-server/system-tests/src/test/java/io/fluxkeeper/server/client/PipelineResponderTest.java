@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.client.ApiServer.ask;
 import static io.fluxkeeper.server.client.ApiServer.refusal;
 import static io.fluxkeeper.server.client.ApiServer.request;
@@ -229,7 +230,7 @@ class PipelineResponderTest {
                                 Unpooled.wrappedBuffer(documented("request pipeline.compact")),
                                 ApiServer.routing("pipeline.compact"))),
                         Mono.never()))
-                .blockFirst(ApiServer.SOON);
+                .blockFirst(SOON);
         assertThat(ByteBufUtil.getBytes(reply.sliceData())).isEqualTo(documented("reply"));
         assertThat(server.mailbox.told(ReplicaInput.Requested.class))
                 .singleElement()

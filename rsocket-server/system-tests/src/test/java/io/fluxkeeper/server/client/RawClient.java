@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
@@ -31,7 +32,7 @@ final class RawClient implements AutoCloseable {
 
     RawClient(InetSocketAddress server) throws IOException {
         socket.setReceiveBufferSize(4_096); // unread data must queue up in the server
-        socket.setSoTimeout((int) ApiServer.SOON.toMillis());
+        socket.setSoTimeout((int) SOON.toMillis());
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()));
     }
 

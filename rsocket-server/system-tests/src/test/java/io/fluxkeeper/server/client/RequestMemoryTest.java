@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.client.ApiServer.ask;
 import static io.fluxkeeper.server.client.ApiServer.refusal;
 import static io.fluxkeeper.server.client.ApiServer.request;
@@ -60,14 +61,14 @@ class RequestMemoryTest {
         server.mailbox.drain(out -> out.reply(first.handle(), new ServerReply.Synced(ZXID)));
         await().until(() -> counted() == 0);
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
-        other.requestResponse(write(60_000)).block(ApiServer.SOON);
+        other.requestResponse(write(60_000)).block(SOON);
     }
 
     @Test
     void requestOfAnySizeIsAdmittedWhenTheBudgetIsUnused() {
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
-        client.requestResponse(write(2 * BYTES_MAX)).block(ApiServer.SOON);
-        client.requestResponse(write(2 * BYTES_MAX)).block(ApiServer.SOON);
+        client.requestResponse(write(2 * BYTES_MAX)).block(SOON);
+        client.requestResponse(write(2 * BYTES_MAX)).block(SOON);
         assertThat(counted()).isZero();
     }
 
@@ -137,7 +138,7 @@ class RequestMemoryTest {
         assertThat(refusal(client.requestResponse(write(900))).code()).isEqualTo(ErrorCode.TOO_BUSY);
         assertThat(counted()).isBetween(BYTES_MAX / 4L, BYTES_MAX / 2L);
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
-        other.requestResponse(write(20_000)).block(ApiServer.SOON);
+        other.requestResponse(write(20_000)).block(SOON);
         ask(client, "session.heartbeat", "{\"session\":\"7\"}");
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -8,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.HostPort;
 import io.rsocket.exceptions.CustomRSocketException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -21,7 +21,6 @@ import reactor.test.StepVerifier;
 
 /** Uses a whole ensemble without our client library: Spring's requester, JSON text, and one connection per peer. */
 class SpringClientTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private static EmbeddedEnsemble ensemble;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.client;
 
-import static io.fluxkeeper.server.client.ApiServer.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -12,12 +13,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that a client reports when it is pointed at a peer's port other than the client port. */
-@Timeout(120)
 class WrongPortTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static EmbeddedEnsemble ensemble;
     private static FluxkeeperServer peer;

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
 import java.time.Duration;
@@ -25,13 +27,10 @@ import org.awaitility.core.ConditionTimeoutException;
  * <p>If no running peer could know about a write, it is enough that a {@code kept-…} file contains it.
  */
 final class AcknowledgedWrites {
-    /** Much longer than any peer waits for missing peers, because each check is slow on a busy machine. */
-    private static final Duration SETTLED_WITHIN = Duration.ofSeconds(180);
 
     /** The timeout of one request. A peer may take a while to report that it is not serving. */
     private static final Duration REQUEST = Duration.ofSeconds(30);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LOOK = Duration.ofSeconds(1);
     /** Consecutive checks that must agree, because peers may be in transition. */
     private static final int STEADY = 4;
@@ -61,15 +60,15 @@ final class AcknowledgedWrites {
                     .sessionTimeout(REQUEST) // with a session, writes are retried after a leader failure
                     .requestTimeout(REQUEST)
                     .connect()
-                    .block(PATIENCE);
+                    .block(SOON);
             try {
                 for (int i = 0; i < count; i++) {
                     String name = "owed-%s-%04d".formatted(batch, written++);
-                    client.raw().create("/" + name, null).block(PATIENCE);
+                    client.raw().create("/" + name, null).block(SOON);
                     acknowledged.add(name);
                 }
             } finally {
-                client.close().block(PATIENCE);
+                client.close().block(SOON);
             }
         } catch (FluxkeeperException refused) {
             System.out.println("owed writes: \"" + batch + "\" ended with " + refused);
@@ -117,16 +116,13 @@ final class AcknowledgedWrites {
         int[] inARow = new int[2];
         Finding[] last = new Finding[1];
         try {
-            Awaitility.await("what is owed")
-                    .atMost(SETTLED_WITHIN)
-                    .pollInterval(LOOK)
-                    .until(() -> {
-                        Finding finding = look();
-                        last[0] = finding;
-                        inARow[0] = finding.isFine() ? inARow[0] + 1 : 0;
-                        inARow[1] = finding.wrong().isEmpty() ? 0 : inARow[1] + 1;
-                        return inARow[0] == STEADY || inARow[1] == STEADY;
-                    });
+            Awaitility.await("what is owed").atMost(SOON).pollInterval(LOOK).until(() -> {
+                Finding finding = look();
+                last[0] = finding;
+                inARow[0] = finding.isFine() ? inARow[0] + 1 : 0;
+                inARow[1] = finding.wrong().isEmpty() ? 0 : inARow[1] + 1;
+                return inARow[0] == STEADY || inARow[1] == STEADY;
+            });
         } catch (ConditionTimeoutException late) {
             throw new AssertionError("not settled: " + last[0] + machines.saidByAll(), late);
         }

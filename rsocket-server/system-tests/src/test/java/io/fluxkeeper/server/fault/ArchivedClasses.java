@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -19,7 +20,6 @@ import java.util.List;
 final class ArchivedClasses {
     private static final Path ARCHIVE = ServerProcess.JAR.resolveSibling("peer-classes.jsa");
     private static final Path WORK = ServerProcess.JAR.resolveSibling("peer-classes");
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     private ArchivedClasses() {}
 
@@ -50,8 +50,8 @@ final class ArchivedClasses {
             client.raw()
                     .create("/written", new byte[1_000])
                     .then(client.raw().get("/written"))
-                    .block(PATIENCE);
-            client.close().block(PATIENCE);
+                    .block(SOON);
+            client.close().block(SOON);
             ensemble.peer(3).terminate();
         }
         Files.move(written, ARCHIVE, StandardCopyOption.REPLACE_EXISTING);

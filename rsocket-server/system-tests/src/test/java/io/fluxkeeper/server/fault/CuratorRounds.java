@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -19,10 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CuratorRounds {
     private static final int ROUNDS = Integer.getInteger("curator.rounds", 1);
     private static final int USERS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @Test
-    @Timeout(3600)
     void curatorRecipesSurviveLeaderFailures(@TempDir Path directory) throws Exception {
         List<Integer> ports = TestPorts.take(3);
         Path advertising = Files.writeString(directory.resolve("peer.yaml"), "zookeeper.advertised: auto");
@@ -45,7 +42,6 @@ class CuratorRounds {
                     user.stopWork();
                 }
                 Awaitility.await("all caches show what there is")
-                        .atMost(PATIENCE)
                         .untilAsserted(() -> CuratorWorkload.checkCaches(users));
             } finally {
                 for (CuratorWorkload user : users) {
@@ -66,7 +62,6 @@ class CuratorRounds {
             leader.start();
             ensemble.awaitServing(leader);
             Awaitility.await("one leads, and nobody lost anything")
-                    .atMost(PATIENCE)
                     .untilAsserted(() -> CuratorWorkload.checkTogether(users, ports));
         }
         awaitProgress(users);
@@ -76,7 +71,6 @@ class CuratorRounds {
     private static void awaitProgress(List<CuratorWorkload> users) {
         users.forEach(CuratorWorkload::beginToCount);
         Awaitility.await("all recipes get on")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
                 .untilAsserted(() -> users.forEach(CuratorWorkload::checkProgress));
     }

@@ -1,15 +1,16 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.curator.framework.CuratorFramework;
@@ -29,6 +30,9 @@ import org.apache.zookeeper.CreateMode;
 
 /** A client that runs Curator's recipes concurrently, with Curator's default configuration. */
 final class CuratorWorkload implements AutoCloseable {
+    /** A thread that is still inside Curator after the close is left behind. */
+    private static final Duration BRIEF_JOIN = Duration.ofSeconds(10);
+
     /** The operations that the client repeats. */
     private enum Work {
         MUTEX,
@@ -64,8 +68,6 @@ final class CuratorWorkload implements AutoCloseable {
 
     /** Time in the critical section: long enough for another client to enter if exclusion is broken. */
     private static final long INSIDE_NANOS = 2_000_000;
-
-    private static final long STOP_MILLIS = 60_000;
 
     private final String name;
     private final Shared shared;
@@ -168,7 +170,7 @@ final class CuratorWorkload implements AutoCloseable {
     void stopWork() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
-            thread.join(STOP_MILLIS);
+            thread.join(SOON);
             assertThat(thread.isAlive()).as(thread.getName()).isFalse();
         }
     }
@@ -214,7 +216,7 @@ final class CuratorWorkload implements AutoCloseable {
         node.close();
         client.close();
         for (Thread thread : threads) {
-            thread.join(TimeUnit.SECONDS.toMillis(10));
+            thread.join(BRIEF_JOIN);
         }
     }
 }

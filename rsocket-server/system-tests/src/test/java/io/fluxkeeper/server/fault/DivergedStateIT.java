@@ -1,24 +1,21 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.state.DivergedState;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Flux;
 
 /** Tests packaged servers where one peer's state is internally consistent but does not match its log. */
-@Timeout(300)
 @Tag("slow")
 class DivergedStateIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** More writes than the interval between two digest comparisons. */
     private static final int WRITES = 300;
 
@@ -53,10 +50,10 @@ class DivergedStateIT {
                     .contains("synchronised with leader");
             write(ensemble, "after");
             FluxkeeperClient healed = ensemble.connectTo(wrong);
-            healed.raw().sync().block(PATIENCE);
-            assertThat(healed.raw().exists("/after-" + (WRITES - 1)).block(PATIENCE))
+            healed.raw().sync().block(SOON);
+            assertThat(healed.raw().exists("/after-" + (WRITES - 1)).block(SOON))
                     .isNotNull();
-            healed.close().block(PATIENCE);
+            healed.close().block(SOON);
             assertThat(wrong.isAlive()).isTrue();
         }
     }
@@ -65,10 +62,10 @@ class DivergedStateIT {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ensemble.peer(2).clientAddress, ensemble.peer(3).clientAddress)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         Flux.range(0, WRITES)
                 .flatMap(i -> client.raw().create("/" + name + "-" + i, new byte[10]), 32)
-                .blockLast(PATIENCE);
-        client.close().block(PATIENCE);
+                .blockLast(SOON);
+        client.close().block(SOON);
     }
 }

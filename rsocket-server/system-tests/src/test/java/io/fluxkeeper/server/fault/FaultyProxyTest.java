@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The fault tests would pass vacuously if the proxy injected no faults. */
 class FaultyProxyTest {
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int QUIET_MILLIS = 100;
 
     private ServerSocket target;
@@ -27,7 +27,7 @@ class FaultyProxyTest {
     @BeforeEach
     void connect() throws IOException {
         target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        target.setSoTimeout(TIMEOUT_MILLIS);
+        target.setSoTimeout((int) SOON.toMillis());
         proxy = new FaultyProxy(target.getLocalPort());
         client = dial();
         server = target.accept();
@@ -46,7 +46,7 @@ class FaultyProxyTest {
     void aCutRefusesConnectionsUntilHealed() throws IOException {
         proxy.cut();
 
-        assertThat(read(client, TIMEOUT_MILLIS)).isEqualTo(-1);
+        assertThat(read(client, (int) SOON.toMillis())).isEqualTo(-1);
         assertNewConnectionIsClosed();
         proxy.heal();
         assertNewConnectionWorks();
@@ -56,7 +56,7 @@ class FaultyProxyTest {
     void droppedConnectionsCanBeReplacedAtOnce() throws IOException {
         proxy.dropConnections();
 
-        assertThat(read(client, TIMEOUT_MILLIS)).isEqualTo(-1);
+        assertThat(read(client, (int) SOON.toMillis())).isEqualTo(-1);
         assertNewConnectionWorks();
     }
 
@@ -72,7 +72,7 @@ class FaultyProxyTest {
         assertForwards(receiver, sender);
         assertThatThrownBy(() -> read(receiver, QUIET_MILLIS)).isInstanceOf(SocketTimeoutException.class);
         proxy.heal();
-        assertThat(read(receiver, TIMEOUT_MILLIS)).isOne();
+        assertThat(read(receiver, (int) SOON.toMillis())).isOne();
     }
 
     @Test
@@ -87,7 +87,7 @@ class FaultyProxyTest {
 
     private void assertNewConnectionIsClosed() throws IOException {
         try (Socket refused = dial()) {
-            assertThat(read(refused, TIMEOUT_MILLIS)).isEqualTo(-1);
+            assertThat(read(refused, (int) SOON.toMillis())).isEqualTo(-1);
         }
     }
 
@@ -104,7 +104,7 @@ class FaultyProxyTest {
 
     private static void assertForwards(Socket from, Socket to) throws IOException {
         from.getOutputStream().write(42);
-        assertThat(read(to, TIMEOUT_MILLIS)).isEqualTo(42);
+        assertThat(read(to, (int) SOON.toMillis())).isEqualTo(42);
     }
 
     private static int read(Socket socket, int timeoutMillis) throws IOException {

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -23,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FloodConnection implements AutoCloseable {
     private static final int BATCH_BYTES = 32 << 10;
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
 
     /** A flood ends when the peer has neither read nor sent a byte for this long, which indicates back-pressure. */
     private static final Duration QUIET = Duration.ofMillis(200);
@@ -52,7 +53,7 @@ final class FloodConnection implements AutoCloseable {
         }
         socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
         socket.bind(new InetSocketAddress(from, 0)).connect(new InetSocketAddress("127.0.0.1", port));
-        socket.socket().setSoTimeout((int) REPLY_TIMEOUT.toMillis());
+        socket.socket().setSoTimeout((int) SOON.toMillis());
         in = new DataInputStream(new BufferedInputStream(socket.socket().getInputStream(), 512));
         try {
             if (!protocol.open(this)) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -35,14 +36,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Tests packaged servers whose disks fill up. Each gets its own small file system, if the machine allows it. */
-@Timeout(600)
 @Tag("slow")
 class FullDiskIT {
     private static final int SMALL_MIB = 96;
@@ -61,8 +60,6 @@ class FullDiskIT {
      * An eighth of the heap size. Half of it is reserved for data that a peer must still flush when it stops voting.
      */
     private static final String FLOOR = "64MiB";
-
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     private static final Pattern ZOOKEEPER_ADDRESS = Pattern.compile("ZooKeeper[^,;\\n]* at (127\\.0\\.0\\.1:\\d+)");
 
@@ -83,12 +80,12 @@ class FullDiskIT {
                     .withoutSession()
                     .requestTimeout(Duration.ofSeconds(2))
                     .connect()
-                    .block(PATIENCE);
+                    .block(SOON);
             int written = 0;
             ErrorCode refusedWith = null;
             while (refusedWith == null && written < WRITES_MAX) {
                 try {
-                    client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
+                    client.raw().create("/fill-" + written, value(written)).block(SOON);
                     written++;
                 } catch (RetryableException refused) {
                     refusedWith = refused.code();
@@ -96,18 +93,18 @@ class FullDiskIT {
                     boolean applied = client.raw()
                             .sync()
                             .then(client.raw().exists("/fill-" + written).hasElement())
-                            .block(PATIENCE);
+                            .block(SOON);
                     written += applied ? 1 : 0;
                 }
             }
             assertThat(refusedWith).isEqualTo(ErrorCode.DISK_FULL);
-            assertThat(client.raw().get("/fill-0").block(PATIENCE).data()).isEqualTo(value(0));
+            assertThat(client.raw().get("/fill-0").block(SOON).data()).isEqualTo(value(0));
 
             ensemble.peers.forEach(peer -> SmallDisk.grow(peer, LARGE_MIB));
-            Awaitility.await("writes go on").atMost(PATIENCE).until(() -> isWritten(client, "/room"));
-            assertThat(client.raw().create("/fill-" + written, value(written)).block(PATIENCE))
+            Awaitility.await("writes go on").until(() -> isWritten(client, "/room"));
+            assertThat(client.raw().create("/fill-" + written, value(written)).block(SOON))
                     .isNotNull();
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             for (ServerProcess peer : ensemble.peers) {
                 assertThat(peer.isAlive()).isTrue();
                 assertHolds(ensemble, peer, written + 1);
@@ -130,7 +127,7 @@ class FullDiskIT {
                     .addresses(ensemble.addresses())
                     .requestTimeout(Duration.ofSeconds(3))
                     .connect()
-                    .block(PATIENCE);
+                    .block(SOON);
             int written = fillUntilRefused(client);
 
             String[] delete = {"-c", String.join(",", ensemble.addresses()), "delete", "/fill-0"};
@@ -142,7 +139,6 @@ class FullDiskIT {
                 assertThatThrownBy(() -> zooKeeper.setData("/fill-1", new byte[1], -1))
                         .isInstanceOf(KeeperException.ConnectionLossException.class);
                 Awaitility.await("the session deletes")
-                        .atMost(PATIENCE)
                         .ignoreException(KeeperException.ConnectionLossException.class)
                         .until(() -> {
                             zooKeeper.delete("/fill-1", -1);
@@ -155,22 +151,18 @@ class FullDiskIT {
                         .delete("/fill-" + i)
                         .onErrorComplete(failure ->
                                 failure instanceof OutcomeUnknownException || failure instanceof NoNodeException)
-                        .block(PATIENCE);
+                        .block(SOON);
             }
 
             Awaitility.await("writes go on")
-                    .atMost(PATIENCE)
                     .ignoreException(OutcomeUnknownException.class)
                     .until(() -> client.raw()
                                     .create("/room-" + System.nanoTime(), null)
-                                    .block(PATIENCE)
+                                    .block(SOON)
                             != null);
-            assertThat(client.raw()
-                            .get("/fill-" + (written - 1))
-                            .block(PATIENCE)
-                            .data())
+            assertThat(client.raw().get("/fill-" + (written - 1)).block(SOON).data())
                     .isEqualTo(value(written - 1));
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             assertThat(ensemble.peers).allMatch(ServerProcess::isAlive);
         }
     }
@@ -183,35 +175,30 @@ class FullDiskIT {
             ensemble.peers.forEach(peer -> SmallDisk.grow(peer, 2 * LARGE_MIB));
             FluxkeeperClient client = connectToTheOthers(ensemble);
             Awaitility.await("the ensemble has an undo log")
-                    .atMost(PATIENCE)
                     .ignoreExceptions()
                     .until(() -> client.admin()
                                     .changeSettings(Map.of("undoBytesMax", 1L << 30))
-                                    .block(PATIENCE)
+                                    .block(SOON)
                             != null);
             List<Zxid> created = new ArrayList<>();
             for (int i = 0; i < 500; i++) {
                 created.add(client.raw()
                         .create("/job-" + i, new byte[1_000_000])
-                        .block(PATIENCE)
+                        .block(SOON)
                         .zxid());
-                client.raw().delete("/job-" + i).block(PATIENCE);
+                client.raw().delete("/job-" + i).block(SOON);
             }
 
             ensemble.peers.forEach(peer -> SmallDisk.fillExcept(peer, 28 << 20));
 
             Awaitility.await("the space is back")
-                    .atMost(PATIENCE)
                     .until(() -> ensemble.peers.stream().allMatch(peer -> SmallDisk.freeBytes(peer) > 128 << 20));
-            client.raw().create("/room", value(0)).block(PATIENCE);
-            assertThat(client.asOf(created.get(400))
-                            .get("/job-400")
-                            .block(PATIENCE)
-                            .data())
+            client.raw().create("/room", value(0)).block(SOON);
+            assertThat(client.asOf(created.get(400)).get("/job-400").block(SOON).data())
                     .hasSize(1_000_000);
-            assertThatThrownBy(() -> client.asOf(created.get(0)).get("/job-0").block(PATIENCE))
+            assertThatThrownBy(() -> client.asOf(created.get(0)).get("/job-0").block(SOON))
                     .hasMessageContaining("PAST_INCOMPLETE");
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 
@@ -220,7 +207,7 @@ class FullDiskIT {
         int acknowledged = 0;
         for (int i = 0; i < WRITES_MAX; i++) {
             try {
-                client.raw().create("/fill-" + i, value(i)).block(PATIENCE);
+                client.raw().create("/fill-" + i, value(i)).block(SOON);
                 acknowledged = i + 1;
             } catch (OutcomeUnknownException timedOut) {
                 if (String.valueOf(timedOut.getCause()).contains("DISK_FULL")) {
@@ -239,7 +226,7 @@ class FullDiskIT {
             FluxkeeperClient client = connectToTheOthers(ensemble);
             int written = 0;
             while (written < MORE_THAN_SMALL) {
-                client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
+                client.raw().create("/fill-" + written, value(written)).block(SOON);
                 written++;
             }
             assertThat(full.isAlive()).isTrue();
@@ -248,7 +235,7 @@ class FullDiskIT {
             SmallDisk.grow(full, LARGE_MIB);
             ensemble.awaitServing(full);
             assertHolds(ensemble, full, written);
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 
@@ -267,21 +254,21 @@ class FullDiskIT {
             assertThat(ensemble.awaitLeader()).isSameAs(full);
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(full.clientAddress)
-                    .requestTimeout(PATIENCE)
+                    .requestTimeout(SOON)
                     .connect()
-                    .block(PATIENCE);
+                    .block(SOON);
             int written = 0;
             while (!full.output().contains("to take over") && written < MORE_THAN_SMALL) {
-                client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
+                client.raw().create("/fill-" + written, value(written)).block(SOON);
                 written++;
             }
 
-            client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
+            client.raw().create("/fill-" + written, value(written)).block(SOON);
 
             assertThat(full.output()).contains("to take over");
             assertThat(ensemble.awaitLeader()).isNotSameAs(full);
             assertHolds(ensemble, ensemble.peer(1), written + 1);
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 
@@ -294,13 +281,13 @@ class FullDiskIT {
             FluxkeeperClient client = connectToTheOthers(ensemble);
             int written = 0;
             while (!full.output().contains("peer 1 stops") && written < WRITES_MAX) {
-                client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
+                client.raw().create("/fill-" + written, value(written)).block(SOON);
                 written++;
             }
 
             assertThat(full.output()).contains("peer 1 stops").contains("No space left on device");
-            client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
-            client.close().block(PATIENCE);
+            client.raw().create("/fill-" + written, value(written)).block(SOON);
+            client.close().block(SOON);
 
             SmallDisk.grow(full, LARGE_MIB);
             ensemble.awaitServing(full);
@@ -328,21 +315,21 @@ class FullDiskIT {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(address)
                 .sessionTimeout(Duration.ofSeconds(60))
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .start();
         try {
             awaitWaitingForSpace(peer, admin);
             SmallDisk.free(peer);
-            client.raw().create("/before", value(0)).block(PATIENCE);
+            client.raw().create("/before", value(0)).block(SOON);
 
             SmallDisk.fill(peer);
             CompletableFuture<?> writes = writeMegabytes(client, "/during-");
             awaitWaitingForSpace(peer, admin);
             SmallDisk.free(peer);
 
-            assertThat(writes).succeedsWithin(PATIENCE);
-            assertThat(client.raw().get("/before").block(PATIENCE).data()).isEqualTo(value(0));
-            assertThat(client.raw().get("/during-7").block(PATIENCE).data()).isEqualTo(value(7));
+            assertThat(writes).succeedsWithin(SOON);
+            assertThat(client.raw().get("/before").block(SOON).data()).isEqualTo(value(0));
+            assertThat(client.raw().get("/during-7").block(SOON).data()).isEqualTo(value(7));
 
             SmallDisk.fill(peer);
             writes = writeMegabytes(client, "/again-");
@@ -367,7 +354,6 @@ class FullDiskIT {
     private static void awaitWaitingForSpace(ServerProcess peer, String admin) throws Exception {
         HttpClient http = HttpClient.newHttpClient();
         Awaitility.await()
-                .atMost(PATIENCE)
                 .failFast(() -> assertThat(peer.isAlive()).as(peer.output()).isTrue())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> get(http, admin + "/readyz").body().contains("no space is left"));
@@ -394,14 +380,14 @@ class FullDiskIT {
     private static FluxkeeperClient connectToTheOthers(ProcessEnsemble ensemble) {
         return FluxkeeperClient.builder()
                 .addresses(ensemble.peer(2).clientAddress, ensemble.peer(3).clientAddress)
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private static boolean isWritten(FluxkeeperClient client, String path) {
         try {
-            return client.raw().create(path, null).block(PATIENCE) != null;
+            return client.raw().create(path, null).block(SOON) != null;
         } catch (RetryableException refused) {
             assertThat(refused.code()).isEqualTo(ErrorCode.DISK_FULL);
             return false;
@@ -410,13 +396,13 @@ class FullDiskIT {
 
     private static void assertHolds(ProcessEnsemble ensemble, ServerProcess peer, int count) {
         FluxkeeperClient client = ensemble.connectTo(peer);
-        client.raw().sync().block(PATIENCE);
+        client.raw().sync().block(SOON);
         for (int i = 0; i < count; i++) {
-            assertThat(client.raw().get("/fill-" + i).block(PATIENCE).data())
+            assertThat(client.raw().get("/fill-" + i).block(SOON).data())
                     .as("/fill-%d at peer %d", i, peer.id)
                     .isEqualTo(value(i));
         }
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 
     private static byte[] value(int number) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -26,7 +26,6 @@ import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
 /** A packaged server with a tree that would outgrow its heap. */
-@Timeout(300)
 @Tag("slow")
 class HeapExhaustedIT {
     private static final int HEAP_MIB = 128;
@@ -49,8 +48,6 @@ class HeapExhaustedIT {
     /** Just below the number of writes at which a leader sends a snapshot instead. */
     private static final int LARGE_WRITES_OF_DIFF = 28;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
-
     @TempDir
     Path directory;
 
@@ -64,13 +61,13 @@ class HeapExhaustedIT {
                                     "TREE_FULL: The tree has no room for this write: the tree already takes ")
                             .hasMessageContaining(" bytes of heap (replica.treeBytesMax)")
                             .hasMessageEndingWith("Delete znodes, or raise that limit or the heap at every peer"))
-                    .verify(PATIENCE);
+                    .verify(SOON);
 
-            client.raw().set("/fill-0", new byte[VALUE_BYTES]).block(PATIENCE);
+            client.raw().set("/fill-0", new byte[VALUE_BYTES]).block(SOON);
             Flux.range(0, DELETED * ZNODES_A_WRITE)
                     .flatMap(i -> client.raw().delete("/fill-" + i))
-                    .blockLast(PATIENCE);
-            client.raw().create("/again", new byte[VALUE_BYTES]).block(PATIENCE);
+                    .blockLast(SOON);
+            client.raw().create("/again", new byte[VALUE_BYTES]).block(SOON);
         });
     }
 
@@ -92,7 +89,7 @@ class HeapExhaustedIT {
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(ensemble.addresses())
                     .connect()
-                    .block(PATIENCE);
+                    .block(SOON);
             fillUp(client);
             ServerProcess leader = ensemble.awaitLeader();
             ServerProcess away = ensemble.peer(leader.id == 1 ? 2 : 1);
@@ -101,7 +98,7 @@ class HeapExhaustedIT {
                     .containsPattern("by DIFF from \\d+:\\d+, 2\\d entries");
             assertThat(awayFor(2 * LARGE_WRITES_OF_DIFF, away, ensemble, client))
                     .contains(" by SNAP of ", "Loading the received snapshot");
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 
@@ -119,9 +116,9 @@ class HeapExhaustedIT {
         String address = "127.0.0.1:" + TestPorts.take(1).get(0);
         try (ChildProcess peer = start(heapMib, address, directory.resolve("output"))) {
             FluxkeeperClient client =
-                    FluxkeeperClient.builder().addresses(address).connect().block(PATIENCE);
+                    FluxkeeperClient.builder().addresses(address).connect().block(SOON);
             load.accept(client);
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             assertThat(peer.isAlive()).isTrue();
         }
     }
@@ -139,13 +136,13 @@ class HeapExhaustedIT {
 
     /** Fills the tree. Large values can still replace small ones afterwards. */
     private static void fillUp(FluxkeeperClient client) {
-        fill(client).onErrorComplete(RefusedException.class).blockLast(PATIENCE);
+        fill(client).onErrorComplete(RefusedException.class).blockLast(SOON);
     }
 
     private static void setLargeValues(int writes, FluxkeeperClient client) {
         Flux.range(0, writes)
                 .flatMap(i -> client.raw().set("/fill-" + i % LARGE_ZNODES, new byte[LARGE_VALUE_BYTES]), 4)
-                .blockLast(PATIENCE);
+                .blockLast(SOON);
     }
 
     /** A process that survived would keep its sockets and its role in the ensemble. */
@@ -159,7 +156,7 @@ class HeapExhaustedIT {
                     .addresses(address)
                     .withoutSession()
                     .connect()
-                    .block(PATIENCE);
+                    .block(SOON);
             // A nearly full heap causes pauses in which writes fail, so the load must outlast errors.
             Disposable load = creates()
                     .flatMap(
@@ -171,9 +168,9 @@ class HeapExhaustedIT {
                             4)
                     .subscribe();
 
-            int code = peer.awaitExit(PATIENCE);
+            int code = peer.awaitExit(SOON);
             load.dispose();
-            client.close().onErrorComplete().block(PATIENCE);
+            client.close().onErrorComplete().block(SOON);
             assertThat(code).isEqualTo(70);
         }
 

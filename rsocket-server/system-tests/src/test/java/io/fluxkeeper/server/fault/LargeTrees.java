@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,13 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
 /** Trees that fill the heap, in real processes. Run by {@code .ci/long scale}. */
-@Timeout(value = 2, unit = TimeUnit.HOURS)
 class LargeTrees {
     private static final String SMALL_HEAP = System.getProperty("scale.smallHeap", "512m");
 
@@ -43,8 +42,6 @@ class LargeTrees {
 
     /** More megabytes than a leader keeps for a returning peer. */
     private static final int MISSED_WRITES = 300;
-
-    private static final Duration PATIENCE = Duration.ofMinutes(20);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -68,15 +65,15 @@ class LargeTrees {
                             .concatMapIterable(ClickHouseZnodes::creates)
                             .buffer(500)
                             .concatMap(client.raw()::multi)
-                            .blockLast(PATIENCE))
+                            .blockLast(SOON))
                     .hasMessageStartingWith("TREE_FULL");
             long accepted = awaitServing(peer).znodes();
             Flux.range(0, (int) accepted / ClickHouseZnodes.PER_TABLE - 1)
                     .concatMapIterable(table -> ClickHouseZnodes.table(table).entrySet())
                     .filter(znode -> znode.getKey().hashCode() % 50 == 0)
                     .flatMap(znode -> client.raw().set(znode.getKey(), znode.getValue()))
-                    .blockLast(PATIENCE);
-            client.close().block(PATIENCE);
+                    .blockLast(SOON);
+            client.close().block(SOON);
 
             System.out.printf("-Xmx%s accepts %,d znodes%n", SMALL_HEAP, accepted);
             printFootprint(peer);
@@ -98,24 +95,23 @@ class LargeTrees {
             long epoch = awaitServing(leader).epoch();
             ServerProcess third = ensemble.peer(3);
             FluxkeeperClient client = connect(leader);
-            client.raw().create(PacedWrites.TOP, null).block(PATIENCE);
+            client.raw().create(PacedWrites.TOP, null).block(SOON);
 
             try (PacedWrites writes = new PacedWrites(client, WRITES_A_SECOND, WRITES_MAX, 1)) {
                 transferTo(third, "an empty peer", writes);
                 third.kill();
                 Flux.range(0, MISSED_WRITES)
                         .concatMap(i -> client.raw().set(PacedWrites.TOP, new byte[1_000_000]))
-                        .blockLast(PATIENCE);
+                        .blockLast(SOON);
                 transferTo(third, "a peer with an older tree", writes);
             }
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
 
             assertThat(ensemble.peers)
                     .extracting(peer -> awaitServing(peer).epoch())
                     .containsOnly(epoch);
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            awaitServing(third).znodes() == awaitServing(leader).znodes());
+            await().until(() ->
+                    awaitServing(third).znodes() == awaitServing(leader).znodes());
             printFootprint(third);
             assertThat(start)
                     .as("CPU time to read the tree, against that to write it")
@@ -170,7 +166,7 @@ class LargeTrees {
         String histogram = Launcher.command(
                         List.of(Launcher.jdkTool("jcmd").toString(), Long.toString(peer.pid()), "GC.class_histogram"))
                 .outputTo(peer.data().resolveSibling("histogram-" + peer.id))
-                .run(PATIENCE)
+                .run(SOON)
                 .output()
                 .strip();
         long heap = Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
@@ -195,9 +191,9 @@ class LargeTrees {
         return FluxkeeperClient.builder()
                 .addresses(peer.clientAddress)
                 .sessionTimeout(Duration.ofMinutes(1))
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private static ServerReply.Status awaitServing(ServerProcess peer) {
@@ -205,8 +201,7 @@ class LargeTrees {
     }
 
     private static ServerReply.Status awaitStatus(ServerProcess peer, Predicate<ServerReply.Status> wanted) {
-        return await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(500))
+        return await().pollInterval(Duration.ofMillis(500))
                 .until(() -> peer.status().filter(wanted), status -> status.isPresent() || !peer.isAlive())
                 .orElseThrow(() -> new AssertionError("peer " + peer.id + " has exited:\n" + peer.outputSinceStart()));
     }

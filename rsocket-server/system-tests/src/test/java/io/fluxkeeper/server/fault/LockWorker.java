@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -23,7 +24,6 @@ final class LockWorker {
     static final String WORK = "/recipes/work/";
     static final String REFUSED = "refused";
 
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(40);
     private static final Duration HELD = Duration.ofMillis(200);
     private static final int WRITES = 8;

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +25,6 @@ final class Machine {
     /** Exit code without a diagnosis: the peer did not stop in time, which can happen on a busy machine. */
     private static final int FAILED = 70;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     /** How long to wait for a peer that may rightly never serve. Longer than three new peers need to bootstrap. */
     private static final Duration CHANCE = Duration.ofSeconds(Integer.getInteger("mistakes.chanceSeconds", 12));
 
@@ -140,7 +141,7 @@ final class Machine {
     void awaitServing() {
         try {
             Awaitility.await(this + " serves")
-                    .atMost(PATIENCE)
+                    .atMost(SOON)
                     .pollInterval(Duration.ofMillis(50))
                     .until(() -> serves() || endedByItself());
         } catch (ConditionTimeoutException late) {

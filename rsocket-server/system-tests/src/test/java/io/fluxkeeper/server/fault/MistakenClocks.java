@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.fault.Machines.line;
 import static io.fluxkeeper.server.fault.Machines.server;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,10 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A peer starts once with its clock ten years ahead, or alongside another peer with the same id. Run by {@code .ci/long
  * operators}.
  */
-@Timeout(600)
 class MistakenClocks {
     private static final String THREE = line(1, 2, 3);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration SESSION = Duration.ofSeconds(4);
 
     @TempDir
@@ -61,7 +59,7 @@ class MistakenClocks {
 
     private static void raiseSemanticsVersion(Machines machines) {
         FluxkeeperClient client = machines.get(1).peer().connect();
-        long now = client.admin().settings().block(PATIENCE).settings().stream()
+        long now = client.admin().settings().block(SOON).settings().stream()
                 .filter(setting -> setting.name().equals(SemanticsVersion.SETTING))
                 .findFirst()
                 .orElseThrow()
@@ -69,17 +67,17 @@ class MistakenClocks {
         if (now < SemanticsVersion.known()) {
             client.admin()
                     .changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
-                    .block(PATIENCE);
+                    .block(SOON);
         }
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 
     private static Instant timeOfAWrite(Machines machines) {
         FluxkeeperClient client = machines.get(1).peer().connect();
-        client.raw().create("/now", null).block(PATIENCE);
+        client.raw().create("/now", null).block(SOON);
         Instant time =
-                Instant.ofEpochMilli(client.raw().exists("/now").block(PATIENCE).ctime());
-        client.close().block(PATIENCE);
+                Instant.ofEpochMilli(client.raw().exists("/now").block(SOON).ctime());
+        client.close().block(SOON);
         return time;
     }
 
@@ -92,15 +90,14 @@ class MistakenClocks {
                 .addresses("127.0.0.1:" + wire.port())
                 .sessionTimeout(SESSION)
                 .connect()
-                .block(PATIENCE);
-        silent.raw().create("/alive", null, CreateMode.EPHEMERAL).block(PATIENCE);
+                .block(SOON);
+        silent.raw().create("/alive", null, CreateMode.EPHEMERAL).block(SOON);
         wire.cut();
         FluxkeeperClient client = machines.get(1).peer().connect();
         Awaitility.await("the session of a client that is gone ends")
-                .atMost(PATIENCE)
-                .until(() -> !client.raw().children("/").block(PATIENCE).names().contains("alive"));
-        client.close().block(PATIENCE);
-        silent.close().onErrorComplete().block(PATIENCE);
+                .until(() -> !client.raw().children("/").block(SOON).names().contains("alive"));
+        client.close().block(SOON);
+        silent.close().onErrorComplete().block(SOON);
         wire.close();
     }
 

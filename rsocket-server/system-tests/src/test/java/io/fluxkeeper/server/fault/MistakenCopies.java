@@ -5,7 +5,6 @@ import static io.fluxkeeper.server.fault.Machines.server;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,7 +13,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Operator mistakes: starting a peer on a cloned or rolled-back data directory. {@link AcknowledgedWrites} defines the
  * guarantees that must still hold. Run by {@code .ci/long operators}.
  */
-@Timeout(600)
 class MistakenCopies {
     private static final String THREE = line(1, 2, 3);
     private static final List<Integer> ALL = List.of(1, 2, 3);

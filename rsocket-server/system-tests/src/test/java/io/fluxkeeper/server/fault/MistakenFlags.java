@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,7 +16,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Operator mistakes: a missing flag, a leftover flag, or the wrong {@code --ensemble}. {@link AcknowledgedWrites} defines the
  * guarantees that must still hold. Run by {@code .ci/long operators}.
  */
-@Timeout(600)
 class MistakenFlags {
     private static final String THREE = line(1, 2, 3);
     private static final String FIVE = line(1, 2, 3, 4, 5);
@@ -26,8 +24,6 @@ class MistakenFlags {
 
     /** Longer than peers wait for missing peers before continuing without them. */
     private static final Duration LATE = Duration.ofSeconds(45);
-
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     @TempDir
     private Path directory;
@@ -226,7 +222,6 @@ class MistakenFlags {
                 machines.get(2).restart(server(2, THREE, ACCEPT_LOSS));
             }
             Awaitility.await("machine 2 follows")
-                    .atMost(PATIENCE)
                     .until(() -> machines.get(2).said().contains("FOLLOWING peer 1"));
             machines.get(2).kill();
             assertThat(machines.get(2).said()).doesNotContain("synchronised with leader");

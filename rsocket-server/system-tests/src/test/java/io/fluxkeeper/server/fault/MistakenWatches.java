@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.fault.Machines.line;
 import static io.fluxkeeper.server.fault.Machines.server;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,14 +11,12 @@ import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -27,9 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A single peer is rolled back to a copy and takes new writes, and a client then resumes a watch from its old position.
  * The client must be told that the events it saw are no longer valid. Run by {@code .ci/long operators}.
  */
-@Timeout(300)
 class MistakenWatches {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int LOST = 20;
     private static final String LAST = "/last";
     private static final String ALONE = server(1, line(1));
@@ -81,11 +78,11 @@ class MistakenWatches {
                 .filter(event -> event.toString().contains(LAST))
                 .subscribe(event -> seen.set(event.position()));
         create(peer, "lost", LOST);
-        Awaitility.await("the watch sees the last change").atMost(PATIENCE).until(() -> {
-            client.raw().create(LAST + System.nanoTime(), null).block(PATIENCE); // the watch may begin late
+        Awaitility.await("the watch sees the last change").until(() -> {
+            client.raw().create(LAST + System.nanoTime(), null).block(SOON); // the watch may begin late
             return seen.get() != null;
         });
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
         ChangePosition position = seen.get();
         assertThat(position).isNotNull();
         return history ? position : ChangePosition.after(position.zxid());
@@ -97,12 +94,12 @@ class MistakenWatches {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         FluxkeeperClient client = peer.peer().connect();
         client.watch(WatchSpec.subtree("/").from(from)).subscribe(events::add, failure::set);
-        Awaitility.await("it goes on, or is told why not").atMost(PATIENCE).until(() -> {
-            client.raw().create(LAST + System.nanoTime(), null).block(PATIENCE);
+        Awaitility.await("it goes on, or is told why not").until(() -> {
+            client.raw().create(LAST + System.nanoTime(), null).block(SOON);
             return failure.get() != null
                     || events.stream().anyMatch(event -> event.toString().contains(LAST));
         });
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
         System.out.printf("from %s: %s, %s%n", from, events.isEmpty() ? "nothing" : events.get(0), failure.get());
         return failure.get() instanceof FluxkeeperException
                 || !events.isEmpty() && events.get(0) instanceof TreeEvent.Reset;
@@ -111,8 +108,8 @@ class MistakenWatches {
     private static void create(Machine peer, String name, int count) {
         FluxkeeperClient client = peer.peer().connect();
         for (int i = 0; i < count; i++) {
-            client.raw().create("/" + name + "-" + i, null).block(PATIENCE);
+            client.raw().create("/" + name + "-" + i, null).block(SOON);
         }
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,17 +19,14 @@ import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Performs a rolling upgrade under load to a simulated next version, on data written by the first release. That version
  * adds a setting and a znode row field. No data may be lost, and a later downgrade must fail with a clear message.
  */
-@Timeout(300)
 @Tag("slow")
 class NextVersionIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int NEXT = SemanticsVersion.known() + 1;
 
     @Test
@@ -42,7 +40,7 @@ class NextVersionIT {
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory).started(peer -> {})) {
             ensemble.awaitServing();
             FluxkeeperClient client = client(ensemble);
-            client.raw().create("/load", null).block(PATIENCE);
+            client.raw().create("/load", null).block(SOON);
             Map<String, String> before = znodes(client);
             assertThat(before).hasSizeGreaterThan(10);
             Writer writer = new Writer(1, ensemble.addresses());
@@ -57,17 +55,17 @@ class NextVersionIT {
             }
             client.admin()
                     .changeSettings(Map.of(SemanticsVersion.SETTING, (long) NEXT))
-                    .block(PATIENCE);
-            client.admin().changeSettings(Map.of(NextVersion.SETTING, 7L)).block(PATIENCE);
+                    .block(SOON);
+            client.admin().changeSettings(Map.of(NextVersion.SETTING, 7L)).block(SOON);
             client.raw()
                     .create("/noted", (NextVersion.NOTE + " new").getBytes(UTF_8))
-                    .block(PATIENCE);
+                    .block(SOON);
             awaitProgress(writer);
             writer.stop();
-            Awaitility.await().atMost(PATIENCE).until(writer::isIdle);
+            Awaitility.await().until(writer::isIdle);
             assertThat(writer.errors).isEmpty();
-            writer.client.close().block(PATIENCE);
-            client.close().block(PATIENCE);
+            writer.client.close().block(SOON);
+            client.close().block(SOON);
 
             ensemble.peers.forEach(ServerProcess::kill);
             ensemble.peers.forEach(ServerProcess::start);
@@ -75,11 +73,11 @@ class NextVersionIT {
 
             FluxkeeperClient again = client(ensemble);
             assertThat(znodes(again)).containsAllEntriesOf(before).containsKey("/noted");
-            assertThat(new String(again.raw().get(writer.path).block(PATIENCE).data(), UTF_8))
+            assertThat(new String(again.raw().get(writer.path).block(SOON).data(), UTF_8))
                     .isEqualTo(Long.toString(writer.acknowledged()));
-            assertThat(again.admin().settings().block(PATIENCE).settings())
+            assertThat(again.admin().settings().block(SOON).settings())
                     .contains(new ServerReply.SettingValue(NextVersion.SETTING, 7, 0L, 9L));
-            again.close().block(PATIENCE);
+            again.close().block(SOON);
             assertThatThisVersionRefuses(ensemble.peer(1));
         }
     }
@@ -99,25 +97,25 @@ class NextVersionIT {
         return FluxkeeperClient.builder()
                 .addresses(ensemble.addresses())
                 .withoutSession()
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     /** Returns the persistent znodes with their data. */
     private static Map<String, String> znodes(FluxkeeperClient client) {
-        client.raw().sync().block(PATIENCE);
+        client.raw().sync().block(SOON);
         Map<String, String> found = new TreeMap<>();
         collect(client, "/", found);
         return found;
     }
 
     private static void collect(FluxkeeperClient client, String path, Map<String, String> found) {
-        ServerReply.Data znode = client.raw().get(path).block(PATIENCE);
+        ServerReply.Data znode = client.raw().get(path).block(SOON);
         if (znode.stat().ephemeralOwner().equals(SessionId.NONE)) {
             found.put(path, znode.data() == null ? "null" : Base64.getEncoder().encodeToString(znode.data()));
         }
-        List<String> children = client.raw().children(path).block(PATIENCE).names();
+        List<String> children = client.raw().children(path).block(SOON).names();
         for (String name : children) {
             collect(client, path.equals("/") ? "/" + name : path + "/" + name, found);
         }
@@ -126,7 +124,6 @@ class NextVersionIT {
     private static void awaitProgress(Writer writer) {
         long goal = writer.acknowledged() + 100;
         Awaitility.await("writes go on")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> writer.acknowledged() >= goal || !writer.errors.isEmpty());
     }

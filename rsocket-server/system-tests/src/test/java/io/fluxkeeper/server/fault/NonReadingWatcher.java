@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
@@ -33,7 +34,7 @@ final class NonReadingWatcher implements AutoCloseable {
     NonReadingWatcher(int port, boolean webSocket) throws IOException {
         this.webSocket = webSocket;
         socket.setReceiveBufferSize(4_096);
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout((int) SOON.toMillis());
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         if (webSocket) {
             upgrade();

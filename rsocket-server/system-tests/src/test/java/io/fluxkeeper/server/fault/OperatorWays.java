@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,7 +12,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the manual's procedures for changing a running service, using {@link ManualCommands}. No acknowledged write may
  * be lost, and every peer that should serve must do so. Run by {@code .ci/long operators}.
  */
-@Timeout(600)
 class OperatorWays {
     /** Writes that each client must complete between two steps. */
     private static final int WRITES = 50;

@@ -4,11 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fastest operator scenarios in the style of {@link OperatorWays}, run in every build. */
-@Timeout(300)
 @Tag("slow")
 class OperatorsIT {
     @TempDir

@@ -1,26 +1,23 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Five peers lose most of their links. In the graphs, 0 is the old leader and 1 is a follower that may lag. */
-@Timeout(300)
 class PartialConnectivity {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int HISTORY_ENTRIES = 50;
 
     @TempDir
@@ -51,9 +48,9 @@ class PartialConnectivity {
             ensemble.linksOf(peers.get(1)).forEach(link -> link.cut());
             FluxkeeperClient writer = leader.connect();
             for (int i = 0; i < missed; i++) {
-                writer.raw().create("/n" + i, null).block(PATIENCE);
+                writer.raw().create("/n" + i, null).block(SOON);
             }
-            writer.close().block(PATIENCE);
+            writer.close().block(SOON);
 
             peers.forEach(peer -> ensemble.linksOf(peer).forEach(link -> link.cut()));
             for (String link : links.split(" ", -1)) {
@@ -63,7 +60,6 @@ class PartialConnectivity {
             }
 
             Awaitility.await("a write commits")
-                    .atMost(PATIENCE)
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(writeAndList(ensemble.awaitLeader()))
                             .filteredOn(name -> name.startsWith("n"))
@@ -74,10 +70,10 @@ class PartialConnectivity {
     private static List<String> writeAndList(ServerProcess leader) {
         FluxkeeperClient client = leader.connect();
         try {
-            client.raw().set("/", new byte[1]).block(PATIENCE);
-            return client.raw().children("/").block(PATIENCE).names();
+            client.raw().set("/", new byte[1]).block(SOON);
+            return client.raw().children("/").block(SOON).names();
         } finally {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 }

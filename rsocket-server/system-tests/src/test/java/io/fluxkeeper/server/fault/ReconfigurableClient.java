@@ -1,9 +1,10 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * thread, expecting the version of its last write, so a lost or duplicated write causes a visible rejection.
  */
 abstract class ReconfigurableClient implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 60;
 
     /** The pause between writes, which leaves the peers CPU time for TLS handshakes. */
     private static final long PAUSE_NANOS = 20_000_000;
@@ -96,7 +96,7 @@ abstract class ReconfigurableClient implements AutoCloseable {
 
     void stop() throws InterruptedException {
         stopped = true;
-        thread.join(TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+        thread.join(SOON);
         if (thread.isAlive()) {
             throw new AssertionError(path + " still waits for an answer");
         }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,17 +24,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests how a peer catches up: by snapshot after a disk loss, by missing entries after a short outage, and by
  * discarding uncommitted entries. All tests share one ensemble, and each leaves it serving.
  */
-@Timeout(180)
 @Tag("slow")
 class RecoveryIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /**
      * Short log retention makes a few writes force a snapshot. Long timeouts keep a leader in place for some seconds.
@@ -62,17 +60,17 @@ class RecoveryIT {
         client = FluxkeeperClient.builder()
                 .addresses(ensemble.addresses())
                 .withoutSession()
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
-        client.raw().create("/load", null).block(PATIENCE);
-        client.raw().create("/counted", null).block(PATIENCE);
-        client.raw().create("/tail", null).block(PATIENCE);
+                .block(SOON);
+        client.raw().create("/load", null).block(SOON);
+        client.raw().create("/counted", null).block(SOON);
+        client.raw().create("/tail", null).block(SOON);
     }
 
     @AfterAll
     static void end() {
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
         ensemble.close();
     }
 
@@ -89,7 +87,7 @@ class RecoveryIT {
         awaitRole(wiped, "FOLLOWING"); // no longer LEARNING, so it votes
         awaitProgress(writer, 100);
         writer.stop();
-        Awaitility.await().atMost(PATIENCE).until(writer::isIdle);
+        Awaitility.await().until(writer::isIdle);
 
         assertThat(wiped.outputSinceStart())
                 .contains("peer " + wiped.id + ": synchronised with leader ", " by SNAP of ")
@@ -97,18 +95,18 @@ class RecoveryIT {
         assertThat(writer.errors).isEmpty();
         assertSameTrees("/load");
         assertThat(text(client, writer.path)).isEqualTo(Long.toString(writer.acknowledged()));
-        writer.client.close().block(PATIENCE);
+        writer.client.close().block(SOON);
     }
 
     @Test
     void peerThatMissedTenEntriesCatchesUpByDiff() {
         ServerProcess away = follower();
         FluxkeeperClient own = ensemble.connectTo(away);
-        own.raw().sync().block(PATIENCE); // the peer has caught up
-        own.close().block(PATIENCE);
+        own.raw().sync().block(SOON); // the peer has caught up
+        own.close().block(SOON);
         killAndMoveOn(away);
         for (int i = 0; i < 10; i++) {
-            client.raw().set("/counted", bytes("value " + i)).block(PATIENCE);
+            client.raw().set("/counted", bytes("value " + i)).block(SOON);
         }
 
         away.start();
@@ -126,14 +124,14 @@ class RecoveryIT {
         killAndMoveOn(away);
         byte[] large = new byte[512 << 10];
         for (int i = 0; i < 12; i++) {
-            client.raw().set("/counted", large).block(PATIENCE);
+            client.raw().set("/counted", large).block(SOON);
         }
 
         away.start();
         ensemble.awaitServing(away);
 
         assertThat(away.outputSinceStart()).containsPattern("by DIFF from \\d+:\\d+, 1\\d entries");
-        client.raw().set("/counted", bytes("small again")).block(PATIENCE);
+        client.raw().set("/counted", bytes("small again")).block(SOON);
         assertSameTrees("/counted");
     }
 
@@ -146,9 +144,9 @@ class RecoveryIT {
         FluxkeeperClient numbered = FluxkeeperClient.builder()
                 .addresses(leader.clientAddress, others.get(0).clientAddress, others.get(1).clientAddress)
                 .sessionTimeout(Duration.ofSeconds(20))
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         others.forEach(ServerProcess::pause);
 
         CompletableFuture<ServerReply.Created> once = numbered.raw()
@@ -157,14 +155,13 @@ class RecoveryIT {
         CompletableFuture<ServerReply.Created> lost =
                 unnumbered.raw().create("/tail/lost-for-good", null).toFuture();
         Awaitility.await("the leader's journal has the write")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> contains(leader.data(), "/tail/lost-for-good"));
         leader.kill();
         others.forEach(ServerProcess::kill);
         others.forEach(ServerProcess::start);
         others.forEach(ensemble::awaitServing);
-        client.raw().set("/tail", bytes("after")).block(PATIENCE);
+        client.raw().set("/tail", bytes("after")).block(SOON);
         leader.start();
         ensemble.awaitServing(leader);
 
@@ -176,10 +173,10 @@ class RecoveryIT {
         assertThatThrownBy(lost::join).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThat(once.join().path().value()).startsWith("/tail/once-");
         assertSameTrees("/tail");
-        assertThat(client.raw().children("/tail").block(PATIENCE).names())
+        assertThat(client.raw().children("/tail").block(SOON).names())
                 .containsExactly(once.join().path().value().substring("/tail/".length()));
-        unnumbered.close().block(PATIENCE);
-        numbered.close().block(PATIENCE);
+        unnumbered.close().block(SOON);
+        numbered.close().block(SOON);
     }
 
     private static ServerProcess follower() {
@@ -193,13 +190,12 @@ class RecoveryIT {
     /** Ensures that no sessionless write is sent to the killed peer, because its outcome would be unknown. */
     private static void killAndMoveOn(ServerProcess peer) {
         peer.kill();
-        client.raw().sync().block(PATIENCE); // the read is retried on another peer
+        client.raw().sync().block(SOON); // the read is retried on another peer
     }
 
     private static void awaitProgress(Writer writer, int count) {
         long goal = writer.acknowledged() + count;
         Awaitility.await("writes go on")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> writer.acknowledged() >= goal || !writer.errors.isEmpty());
         assertThat(writer.errors).isEmpty();
@@ -207,7 +203,6 @@ class RecoveryIT {
 
     private static void awaitRole(ServerProcess peer, String role) {
         Awaitility.await("peer " + peer.id + " is " + role)
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> ensemble.status(peer)
                         .map(ServerReply.Status::role)
@@ -219,10 +214,10 @@ class RecoveryIT {
         List<TreeMap<String, String>> trees = ensemble.peers.stream()
                 .map(peer -> {
                     FluxkeeperClient own = ensemble.connectTo(peer);
-                    own.raw().sync().block(PATIENCE);
+                    own.raw().sync().block(SOON);
                     TreeMap<String, String> tree = new TreeMap<>();
                     collect(own, top, tree);
-                    own.close().block(PATIENCE);
+                    own.close().block(SOON);
                     return tree;
                 })
                 .toList();
@@ -231,14 +226,14 @@ class RecoveryIT {
     }
 
     private static void collect(FluxkeeperClient own, String path, TreeMap<String, String> tree) {
-        tree.put(path, own.raw().exists(path).block(PATIENCE) + " " + text(own, path));
-        for (String name : own.raw().children(path).block(PATIENCE).names()) {
+        tree.put(path, own.raw().exists(path).block(SOON) + " " + text(own, path));
+        for (String name : own.raw().children(path).block(SOON).names()) {
             collect(own, path + "/" + name, tree);
         }
     }
 
     private static String text(FluxkeeperClient own, String path) {
-        byte[] data = own.raw().get(path).block(PATIENCE).data();
+        byte[] data = own.raw().get(path).block(SOON).data();
         return data == null ? "null" : new String(data, StandardCharsets.US_ASCII);
     }
 

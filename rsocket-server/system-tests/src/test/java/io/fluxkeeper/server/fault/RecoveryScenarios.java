@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +38,6 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,9 +54,7 @@ import reactor.core.publisher.Mono;
  * <p>A host is a set of ports and a data directory. Production runs on hosts 1 to 3; hosts 4 to 6 are for copies and moves.
  */
 @Tag("long")
-@Timeout(600)
 class RecoveryScenarios {
-    private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("recovery.patienceSeconds", 120));
     private static final int HOSTS = 6;
     private static final int LARGE_VALUES = 40;
     private static final Pattern SUGGESTED_COMMAND = Pattern.compile("fluxkeeper (ensemble( \\d=[\\d.:]*\\d)+)");
@@ -602,9 +600,9 @@ class RecoveryScenarios {
         Mono<FluxkeeperClient> client = FluxkeeperClient.builder()
                 .addresses(peers.get(host).clientAddress)
                 .givenAddressesOnly()
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect();
-        return Mono.usingWhen(client, request, FluxkeeperClient::close).block(PATIENCE);
+        return Mono.usingWhen(client, request, FluxkeeperClient::close).block(SOON);
     }
 
     private void create(int host, String path) {
@@ -635,7 +633,7 @@ class RecoveryScenarios {
     /** Runs a command of the packaged jar, which must end with that exit code. Returns its output. */
     private String run(int exitCode, List<String> main, String... words) {
         ChildProcess.Result result =
-                Launcher.java("-XX:TieredStopAtLevel=1", main, List.of(words)).run(PATIENCE);
+                Launcher.java("-XX:TieredStopAtLevel=1", main, List.of(words)).run(SOON);
         assertThat(result.code())
                 .as("the exit code of %s, which printed: %s", List.of(words), result.output())
                 .isEqualTo(exitCode);
@@ -644,7 +642,7 @@ class RecoveryScenarios {
 
     private HttpResponse<String> get(int host, String path) throws Exception {
         URI uri = URI.create("http://" + adminAddress(host) + path);
-        return http.send(HttpRequest.newBuilder(uri).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
+        return http.send(HttpRequest.newBuilder(uri).timeout(SOON).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     private double metric(int host, String namePattern) throws Exception {
@@ -669,7 +667,6 @@ class RecoveryScenarios {
     /** Polls on while a peer does not answer. The peers' output stays in the directory if the test fails. */
     private ConditionFactory await(String condition) {
         return Awaitility.await(condition + " (see " + directory + ")")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreException(NoSuchElementException.class);
     }

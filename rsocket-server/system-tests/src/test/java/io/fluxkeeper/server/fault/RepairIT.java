@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,17 +23,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Several peers have damaged disks at once, and repair each other. */
-@Timeout(300)
 @Tag("slow")
 class RepairIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** Together these fill more than one segment, so that some values are trimmed from the journal. */
     private static final int ZNODES = 40;
@@ -172,10 +170,10 @@ class RepairIT {
 
             FluxkeeperClient client = connect(leader.clientAddress);
             await().until(() -> {
-                client.raw().set("/", null).block(PATIENCE);
+                client.raw().set("/", null).block(SOON);
                 return ensemble.peers.stream().allMatch(peer -> peer.output().contains(REPLACED));
             });
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
 
             assertFilesAreIntactWithoutARestart(ensemble);
         }
@@ -191,9 +189,9 @@ class RepairIT {
             ServerProcess peer = sole.peer(1);
             FluxkeeperClient client = connect(peer.clientAddress);
             for (int i = 0; i < ROWS; i++) {
-                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
+                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(SOON);
             }
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             peer.terminate();
             peer.start(); // so that no page is cached
             sole.awaitServing();
@@ -201,10 +199,10 @@ class RepairIT {
 
             FluxkeeperClient writer = connect(peer.clientAddress);
             await().pollInterval(Duration.ofMillis(1)).until(() -> {
-                writer.raw().set("/", value(0)).block(PATIENCE);
+                writer.raw().set("/", value(0)).block(SOON);
                 return peer.output().contains(REPLACED);
             });
-            writer.close().block(PATIENCE);
+            writer.close().block(SOON);
 
             assertFilesAreIntactWithoutARestart(sole);
         }
@@ -219,9 +217,9 @@ class RepairIT {
             ServerProcess peer = sole.peer(1);
             FluxkeeperClient client = connect(peer.clientAddress);
             for (int i = 0; i < ROWS; i++) {
-                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
+                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(SOON);
             }
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             peer.terminate();
             peer.start();
             sole.awaitServing();
@@ -305,9 +303,9 @@ class RepairIT {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             for (int i = 0; i < ROWS; i++) {
-                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
+                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(SOON);
             }
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             for (ServerProcess peer : ensemble.peers) {
                 read(ROWS - 1, peer);
             }
@@ -322,11 +320,11 @@ class RepairIT {
     private static void awaitTrimmedJournals(ProcessEnsemble ensemble) {
         FluxkeeperClient client = connect(ensemble.addresses());
         await().until(() -> {
-            client.raw().set("/", value(0)).block(PATIENCE);
+            client.raw().set("/", value(0)).block(SOON);
             return ensemble.peers.stream()
                     .allMatch(peer -> filesOf(peer, "journal-0000000000000001").isEmpty());
         });
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 
     private static String row(int number) {
@@ -361,22 +359,22 @@ class RepairIT {
     private static void assertHasRowsFrom(int first, ServerProcess peer) {
         FluxkeeperClient client = connect(peer.clientAddress);
         try {
-            client.raw().sync().block(PATIENCE);
+            client.raw().sync().block(SOON);
             List<String> rows = Flux.range(first, ROWS - first)
                     .flatMapSequential(i -> client.raw().get("/n-" + i))
                     .map(read -> new String(read.data(), ISO_8859_1))
                     .collectList()
-                    .block(PATIENCE);
+                    .block(SOON);
             assertThat(rows)
                     .isEqualTo(
                             IntStream.range(first, ROWS).mapToObj(RepairIT::row).toList());
         } finally {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(PATIENCE.multipliedBy(2)).pollInterval(Duration.ofMillis(200));
+        return Awaitility.await().pollInterval(Duration.ofMillis(200));
     }
 
     /** Returns once every peer has trimmed the first values from its journal. */
@@ -389,14 +387,14 @@ class RepairIT {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             for (int i = 0; i < ZNODES; i++) {
-                client.raw().create("/n-" + i, value(i)).block(PATIENCE);
+                client.raw().create("/n-" + i, value(i)).block(SOON);
             }
             await().until(() -> {
-                client.raw().set("/", null).block(PATIENCE);
+                client.raw().set("/", null).block(SOON);
                 return ensemble.peers.stream()
                         .noneMatch(peer -> filesOf(peer, "values-").isEmpty());
             });
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             for (ServerProcess peer : ensemble.peers) {
                 read(ZNODES - 1, peer);
             }
@@ -411,9 +409,9 @@ class RepairIT {
         return FluxkeeperClient.builder()
                 .addresses(addresses)
                 .withoutSession()
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private static byte[] value(int number) {
@@ -428,25 +426,25 @@ class RepairIT {
             return client.raw()
                     .sync()
                     .then(client.raw().get("/n-" + number))
-                    .block(PATIENCE)
+                    .block(SOON)
                     .data();
         } finally {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 
     private static void assertHasAll(ServerProcess peer) {
         FluxkeeperClient client = connect(peer.clientAddress);
         try {
-            client.raw().sync().block(PATIENCE);
+            client.raw().sync().block(SOON);
             for (int i = 0; i < ZNODES; i++) {
-                byte[] data = client.raw().get("/n-" + i).block(PATIENCE).data();
+                byte[] data = client.raw().get("/n-" + i).block(SOON).data();
                 assertThat(Arrays.equals(data, value(i)))
                         .as("/n-%d at peer %d", i, peer.id)
                         .isTrue();
             }
         } finally {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 

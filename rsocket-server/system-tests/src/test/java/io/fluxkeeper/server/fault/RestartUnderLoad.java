@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
@@ -29,7 +29,6 @@ import reactor.core.publisher.Flux;
  * build and the jar that {@code -Dupgrade.released} names. Run by {@code .ci/long restarts}.
  */
 class RestartUnderLoad {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int ROUNDS = Integer.getInteger("restart.rounds", 1);
     private static final Duration LOAD = Duration.ofSeconds(Integer.getInteger("restart.seconds", 5));
     private static final int ZNODES = Integer.getInteger("restart.znodes", 10_000);
@@ -51,7 +50,6 @@ class RestartUnderLoad {
     }
 
     @Test
-    @Timeout(value = 4, unit = TimeUnit.HOURS)
     void allPeersServeAgainWithAllAcknowledgedWrites(@TempDir Path directory) throws IOException {
         List<Program> programs = new ArrayList<>(List.of(new Program("this build", ServerProcess::withShippedOptions)));
         if (System.getProperty("upgrade.released") != null) {
@@ -102,10 +100,10 @@ class RestartUnderLoad {
                 .addresses(ensemble.awaitLeader().clientAddress)
                 .withoutSession()
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         Flux.range(0, ZNODES)
                 .flatMap(i -> client.raw().create(pathOf(i), null), UNDER_WAY_MAX)
-                .blockLast(PATIENCE);
+                .blockLast(SOON);
         AtomicLong sets = new AtomicLong();
         CompletableFuture<Void> load = Flux.range(0, Integer.MAX_VALUE)
                 .flatMap(
@@ -122,11 +120,11 @@ class RestartUnderLoad {
                 .then()
                 .toFuture();
         long end = System.nanoTime() + time.toNanos();
-        await().atMost(time.plus(PATIENCE)).until(() -> System.nanoTime() - end >= 0 || load.isDone());
+        await().atMost(time.plus(SOON)).until(() -> System.nanoTime() - end >= 0 || load.isDone());
         assertThat(load).as("the load, before the kill").isNotDone();
         ensemble.peers.forEach(ServerProcess::kill);
         load.cancel(false);
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
         assertThat(acknowledged).isNotEmpty();
         return sets.get();
     }
@@ -138,7 +136,7 @@ class RestartUnderLoad {
     /** A znode may be newer than acknowledged, if the kill prevented a write's response. */
     private static void check(ServerProcess peer, Map<String, Written> acknowledged) {
         FluxkeeperClient client = peer.connect();
-        client.raw().sync().block(PATIENCE);
+        client.raw().sync().block(SOON);
         Flux.fromIterable(acknowledged.keySet())
                 .flatMap(path -> client.raw().get(path).doOnNext(read -> {
                     Written last = acknowledged.get(path);
@@ -151,8 +149,8 @@ class RestartUnderLoad {
                                 .isEqualTo(last.value);
                     }
                 }))
-                .blockLast(PATIENCE);
-        client.close().block(PATIENCE);
+                .blockLast(SOON);
+        client.close().block(SOON);
     }
 
     private static void summarize(String program, List<Long> millis) {

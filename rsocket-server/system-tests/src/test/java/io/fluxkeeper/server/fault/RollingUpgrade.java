@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -8,7 +9,6 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * stall at each replacement and, as a baseline, at leader failures.
  */
 class RollingUpgrade {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     static final Path RELEASED = Path.of(System.getProperty("upgrade.released", "-Dupgrade.released=JAR"));
 
     static final List<String> RELEASED_PROGRAM =
@@ -48,7 +46,6 @@ class RollingUpgrade {
     private static final int ENTRIES_KEPT = 10_000;
 
     @Test
-    @Timeout(1800)
     void upgradeAndDowngradeLoseNoWrites(@TempDir Path directory) throws IOException {
         assertThat(RELEASED).as("the released server's jar").isRegularFile();
         Path config =
@@ -135,12 +132,12 @@ class RollingUpgrade {
 
     private static long semanticsVersion(ProcessEnsemble ensemble) {
         FluxkeeperClient client = ensemble.connectTo(ensemble.peer(1));
-        long version = client.admin().settings().block(PATIENCE).settings().stream()
+        long version = client.admin().settings().block(SOON).settings().stream()
                 .filter(setting -> setting.name().equals(SemanticsVersion.SETTING))
                 .findFirst()
                 .orElseThrow()
                 .value();
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
         return version;
     }
 
@@ -148,8 +145,8 @@ class RollingUpgrade {
         FluxkeeperClient client = ensemble.connectTo(ensemble.peer(1));
         client.admin()
                 .changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
-                .block(PATIENCE);
-        client.close().block(PATIENCE);
+                .block(SOON);
+        client.close().block(SOON);
     }
 
     /** Checks that the release refuses an unknown semantics version, then restarts the peer with this version. */

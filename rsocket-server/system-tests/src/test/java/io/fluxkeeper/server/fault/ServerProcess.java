@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.core.process.ChildProcess;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One peer, run as an operator would: the packaged jar in a separate process, with its output in a file. */
 final class ServerProcess {
+    /** Runs out if the peer is paused. It then counts as not responding. */
+    private static final Duration BRIEF_POLL = Duration.ofSeconds(5);
+
     static final Path JAR = Path.of("target", "fluxkeeper-server.jar").toAbsolutePath();
     /**
      * Processes live only for seconds here, so the C2 compiler does not pay off. Use 4 for runs that report timings.
@@ -167,7 +172,7 @@ final class ServerProcess {
     void pause() {
         process.signal("STOP");
         Awaitility.await("peer " + id + " stands still")
-                .atMost(Duration.ofSeconds(10))
+                .atMost(SOON)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> procState() == 'T');
     }
@@ -207,7 +212,7 @@ final class ServerProcess {
 
     /** Waits for the process to exit on its own. */
     int exitCode() {
-        return process.awaitExit(Duration.ofSeconds(30));
+        return process.awaitExit(SOON);
     }
 
     boolean isAlive() {
@@ -246,9 +251,9 @@ final class ServerProcess {
         try {
             FluxkeeperClient client = connect();
             try {
-                return client.admin().status().blockOptional(Duration.ofSeconds(5));
+                return client.admin().status().blockOptional(BRIEF_POLL);
             } finally {
-                client.close().block(Duration.ofSeconds(5));
+                client.close().block(BRIEF_POLL);
             }
         } catch (RuntimeException notThere) {
             return Optional.empty(); // no response
@@ -268,6 +273,6 @@ final class ServerProcess {
                 .withoutSession()
                 .requestTimeout(Duration.ofSeconds(3))
                 .connect()
-                .block(Duration.ofSeconds(10));
+                .block(SOON);
     }
 }

@@ -1,8 +1,9 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.stream.Collectors;
 
 /** Finds which peers currently accept writes, which of them replicate to each other, and what each can read. */
 final class ServingEnsembles {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final AtomicLong PROBES = new AtomicLong();
 
     /** The names of the top-level znodes on each serving machine. */
@@ -31,13 +31,13 @@ final class ServingEnsembles {
                         machine,
                         client -> client.raw()
                                 .create("/probe-" + PROBES.incrementAndGet(), null)
-                                .block(PATIENCE)))
+                                .block(SOON)))
                 .toList();
         ServingEnsembles found = new ServingEnsembles();
         for (Machine machine : writing) {
             ask(machine, client -> {
-                client.raw().sync().block(PATIENCE);
-                List<String> names = client.raw().children("/").block(PATIENCE).names();
+                client.raw().sync().block(SOON);
+                List<String> names = client.raw().children("/").block(SOON).names();
                 found.contents.put(machine.number, new TreeSet<>(names));
             });
         }
@@ -52,7 +52,7 @@ final class ServingEnsembles {
                 question.accept(client);
                 return true;
             } finally {
-                client.close().block(PATIENCE);
+                client.close().block(SOON);
             }
         } catch (FluxkeeperException notServingAnyMore) {
             return false;

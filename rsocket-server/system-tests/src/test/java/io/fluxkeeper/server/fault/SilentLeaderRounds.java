@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,16 +10,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures how long a follower's client waits for a write after the leader's process has been stopped. */
-@Timeout(1200)
 class SilentLeaderRounds {
     private static final int ROUNDS = Integer.getInteger("silent.rounds", 9);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** Longer than the time for which a new leader gets the longest timeout. */
     private static final Duration ROUND = Duration.ofSeconds(6);
@@ -33,14 +31,13 @@ class SilentLeaderRounds {
         try (ProcessEnsemble ensemble = ProcessEnsemble.of(consensus, directory)) {
             for (int round = 0; round < ROUNDS; round++) {
                 // A leader that has just been resumed still claims to lead.
-                await().atMost(PATIENCE)
-                        .until(() -> ensemble.peers.stream()
-                                        .filter(peer -> peer.status()
-                                                .filter(status -> status.serving()
-                                                        && status.role().equals("FOLLOWING"))
-                                                .isPresent())
-                                        .count()
-                                == 2);
+                await().until(() -> ensemble.peers.stream()
+                                .filter(peer -> peer.status()
+                                        .filter(status -> status.serving()
+                                                && status.role().equals("FOLLOWING"))
+                                        .isPresent())
+                                .count()
+                        == 2);
                 pauses.add(pauseMillis(ensemble));
             }
         }
@@ -58,22 +55,22 @@ class SilentLeaderRounds {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ensemble.peer(leader.id % 3 + 1).clientAddress)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         try {
             long end = System.nanoTime() + ROUND.toNanos();
             while (System.nanoTime() < end) {
                 Thread.sleep(10);
-                client.at("/a").put("before").block(PATIENCE);
+                client.at("/a").put("before").block(SOON);
             }
             long start = System.nanoTime();
             leader.pause();
-            client.at("/a").put("after").block(PATIENCE);
+            client.at("/a").put("after").block(SOON);
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             Thread.sleep(1_000); // a leader that returned sooner would count as paused, not as failed
             return millis;
         } finally {
             leader.goOn();
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
@@ -40,10 +40,8 @@ import reactor.netty.http.server.HttpServerResponse;
  * A web application that shares one client is cut off from the service until its session expires. Nothing is mocked:
  * the test uses HTTP, a peer with a real disk, and a proxy between application and peer.
  */
-@Timeout(120)
 @Tag("slow")
 class SingletonClientIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** The shortest timeout that the service grants. */
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(1);
@@ -57,23 +55,23 @@ class SingletonClientIT {
 
     @BeforeEach
     void start() {
-        service = EmbeddedEnsemble.start(1).block(PATIENCE);
-        service.ready().block(PATIENCE);
+        service = EmbeddedEnsemble.start(1).block(SOON);
+        service.ready().block(SOON);
         cable = new FaultyProxy(service.addresses().get(0).port());
         elsewhere = FluxkeeperClient.builder()
                 .addresses(service.addresses().get(0).toString())
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         for (String path : List.of("/settings", "/settings/size", "/settings/name", "/members")) {
-            elsewhere.raw().create(path, null).block(PATIENCE);
+            elsewhere.raw().create(path, null).block(SOON);
         }
     }
 
     @AfterEach
     void end() {
-        elsewhere.close().block(PATIENCE);
+        elsewhere.close().block(SOON);
         cable.close();
-        service.close().block(PATIENCE);
+        service.close().block(SOON);
     }
 
     @Test
@@ -91,22 +89,16 @@ class SingletonClientIT {
             assertThat(answer(application.naming("after")).statusCode()).isEqualTo(204);
             assertThat(answer(application.asking("name")).body()).isEqualTo("after");
             resize(11, 15);
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(application.sizes)
-                            .isEqualTo(IntStream.rangeClosed(1, 15)
-                                    .mapToObj(Integer::toString)
-                                    .toList()));
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(text(
-                                    application.settings.get("/settings/size").data()))
-                            .isEqualTo("15"));
+            await().untilAsserted(() -> assertThat(application.sizes)
+                    .isEqualTo(IntStream.rangeClosed(1, 15)
+                            .mapToObj(Integer::toString)
+                            .toList()));
+            await().untilAsserted(() -> assertThat(
+                            text(application.settings.get("/settings/size").data()))
+                    .isEqualTo("15"));
             await("a member again")
-                    .atMost(PATIENCE)
-                    .until(() -> elsewhere
-                            .raw()
-                            .exists(MEMBER)
-                            .blockOptional(PATIENCE)
-                            .isPresent());
+                    .until(() ->
+                            elsewhere.raw().exists(MEMBER).blockOptional(SOON).isPresent());
         }
     }
 
@@ -115,8 +107,7 @@ class SingletonClientIT {
         try (Application application = new Application(client())) {
             cutUntilTheSessionIsOver();
             cable.heal();
-            await().atMost(PATIENCE)
-                    .until(() -> application.client.sessionStates().blockLast(PATIENCE) != null);
+            await().until(() -> application.client.sessionStates().blockLast(SOON) != null);
             HttpResponse<String> answer = answer(application.naming("after"));
             assertThat(answer.statusCode()).isEqualTo(503);
             assertThat(answer.body()).matches("session s\\S+ has expired or was closed");
@@ -127,20 +118,16 @@ class SingletonClientIT {
         return FluxkeeperClient.builder()
                 .addresses("127.0.0.1:" + cable.port())
                 .sessionTimeout(SESSION_TIMEOUT)
-                .requestTimeout(PATIENCE);
+                .requestTimeout(SOON);
     }
 
     /** Detects the expiry by the deletion of the application's ephemeral znode. */
     private void cutUntilTheSessionIsOver() {
         await("a member")
-                .atMost(PATIENCE)
-                .until(() ->
-                        elsewhere.raw().exists(MEMBER).blockOptional(PATIENCE).isPresent());
+                .until(() -> elsewhere.raw().exists(MEMBER).blockOptional(SOON).isPresent());
         cable.cut();
         await("the end of the session")
-                .atMost(PATIENCE)
-                .until(() ->
-                        elsewhere.raw().exists(MEMBER).blockOptional(PATIENCE).isEmpty());
+                .until(() -> elsewhere.raw().exists(MEMBER).blockOptional(SOON).isEmpty());
     }
 
     private void resize(int first, int last) {
@@ -148,12 +135,12 @@ class SingletonClientIT {
             elsewhere
                     .raw()
                     .set("/settings/size", Integer.toString(size).getBytes(UTF_8))
-                    .block(PATIENCE);
+                    .block(SOON);
         }
     }
 
     private String textAt(String path) {
-        return text(elsewhere.raw().get(path).block(PATIENCE).data());
+        return text(elsewhere.raw().get(path).block(SOON).data());
     }
 
     private HttpResponse<String> answer(HttpRequest request) throws IOException, InterruptedException {
@@ -172,10 +159,10 @@ class SingletonClientIT {
         private final DisposableServer http;
 
         Application(FluxkeeperClientBuilder builder) {
-            client = builder.connect().block(PATIENCE);
+            client = builder.connect().block(SOON);
             settings = client.cache(ObserveSpec.subtree("/settings").includingData())
                     .ready()
-                    .block(PATIENCE);
+                    .block(SOON);
             client.watch(WatchSpec.znode("/settings/size")
                             .after(settings.zxid())
                             .includingData())
@@ -202,7 +189,7 @@ class SingletonClientIT {
                                                     .flatMap(data -> client.raw()
                                                             .set("/settings/" + request.param("name"), data))
                                                     .then(response.status(204).send()))))
-                    .bindNow(PATIENCE);
+                    .bindNow(SOON);
         }
 
         private Flux<?> member() {
@@ -235,8 +222,8 @@ class SingletonClientIT {
 
         @Override
         public void close() {
-            http.disposeNow(PATIENCE);
-            client.close().block(PATIENCE);
+            http.disposeNow(SOON);
+            client.close().block(SOON);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -30,7 +31,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -40,7 +40,6 @@ import reactor.core.publisher.Mono;
  * Keeps three peers with a large tree under load, while all background work runs at short intervals, backups are read
  * slowly, and bits flip in the state files. No write may fail, and nothing may keep growing.
  */
-@Timeout(value = 3, unit = TimeUnit.HOURS)
 class SoakRun {
     private static final int MINUTES = Integer.getInteger("soak.minutes", 30);
     private static final int ZNODES = Integer.getInteger("soak.znodes", 1_000_000);
@@ -68,7 +67,6 @@ class SoakRun {
     private static final int JITTER = 5;
 
     private static final int BACKUP_BYTES_PER_STEP = 200_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String CONFIGURATION = """
             scrub: {interval: 10s, bytesPerSecond: 64MiB}
             store: {commitInterval: 2s}
@@ -95,7 +93,7 @@ class SoakRun {
         backupReader.shutdownNow();
         ensemble.close();
         if (client != null) {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
         TestPorts.giveBack(adminPorts);
     }
@@ -104,7 +102,7 @@ class SoakRun {
     void noWriteFailsAndNothingKeepsGrowing() throws Exception {
         System.out.println("-Dsoak.seed=" + SEED + ", in " + directory);
         start();
-        client.admin().changeSettings(Map.of("undoBytesMax", UNDO_BYTES_MAX)).block(PATIENCE);
+        client.admin().changeSettings(Map.of("undoBytesMax", UNDO_BYTES_MAX)).block(SOON);
         fill();
         List<Integer> logged =
                 ensemble.peers.stream().map(peer -> peer.output().length()).toList();
@@ -171,7 +169,7 @@ class SoakRun {
         client = FluxkeeperClient.builder()
                 .addresses(ensemble.addresses())
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private void fill() {
@@ -188,7 +186,7 @@ class SoakRun {
                             return client.at("/d" + parent).create("").then(children.run());
                         },
                         4)
-                .blockLast(PATIENCE.multipliedBy(5));
+                .blockLast(SOON);
     }
 
     private static String path(int znode) {
@@ -198,7 +196,7 @@ class SoakRun {
     /** Ends only if a write fails. */
     private Mono<Void> load(SplittableRandom values) {
         return Flux.interval(STEP)
-                .onBackpressureBuffer((int) PATIENCE.dividedBy(STEP))
+                .onBackpressureBuffer((int) Duration.ofMinutes(2).dividedBy(STEP))
                 .map(step -> writes(step, values))
                 .flatMap(writes -> Mono.when(writes).thenReturn(true).elapsed(), 16)
                 .doOnNext(took -> {
@@ -247,7 +245,7 @@ class SoakRun {
         URLConnection request = URI.create("http://127.0.0.1:" + adminPorts.get(peer.id - 1) + page)
                 .toURL()
                 .openConnection();
-        request.setReadTimeout((int) PATIENCE.toMillis());
+        request.setReadTimeout((int) SOON.toMillis());
         request.setRequestProperty(
                 "Authorization",
                 "Bearer "

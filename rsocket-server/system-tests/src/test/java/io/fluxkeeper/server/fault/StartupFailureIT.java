@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
@@ -10,7 +11,6 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -22,17 +22,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the one-line message and the exit code of the packaged jar when it cannot start. */
-@Timeout(120)
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StartupFailureIT {
     private static final String ANYWHERE = "127.0.0.1:0";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     @AutoClose
     private static ChildProcess waitingByHand;
@@ -128,9 +124,7 @@ class StartupFailureIT {
     void lockedForeignOrNewerFormatDataDirectoryExitsWithCodeOne() throws Exception {
         try (ChildProcess first =
                 server("--data", data(), "--client", ANYWHERE).separateErrors().start()) {
-            Awaitility.await("it listens")
-                    .atMost(PATIENCE)
-                    .until(() -> first.output().contains("clients at"));
+            Awaitility.await("it listens").until(() -> first.output().contains("clients at"));
             assertThat(run("--data", data(), "--client", ANYWHERE))
                     .isEqualTo(new Ended(
                             1,
@@ -138,7 +132,7 @@ class StartupFailureIT {
                                     + " process, or use a different data directory.\n"));
 
             first.terminate();
-            assertThat(first.awaitExit(EXIT_TIMEOUT)).isZero();
+            assertThat(first.awaitExit(SOON)).isZero();
         }
 
         assertThat(run("--id", "2", "--data", data(), "--client", ANYWHERE))
@@ -170,10 +164,9 @@ class StartupFailureIT {
                 .arguments("--consensus", ProcessEnsemble.CONSENSUS)
                 .start()) {
             Awaitility.await("it has founded an ensemble")
-                    .atMost(PATIENCE)
                     .until(() -> alone.output().contains("LEADING"));
             alone.terminate();
-            alone.awaitExit(EXIT_TIMEOUT);
+            alone.awaitExit(SOON);
         }
 
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
@@ -217,7 +210,7 @@ class StartupFailureIT {
     }
 
     private static Ended run(String... flags) {
-        ChildProcess.Result result = server(flags).separateErrors().run(EXIT_TIMEOUT);
+        ChildProcess.Result result = server(flags).separateErrors().run(SOON);
         return new Ended(result.code(), result.errors());
     }
 

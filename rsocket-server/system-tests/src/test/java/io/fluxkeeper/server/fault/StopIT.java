@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -9,14 +10,11 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the packaged jar handles SIGTERM from an operator or an orchestrator. */
-@Timeout(180)
 @Tag("slow")
 class StopIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** The longest line that is still readable in a terminal. */
     private static final int LINE_LENGTH_MAX = 200;
 
@@ -25,8 +23,8 @@ class StopIT {
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
             FluxkeeperClient setUp = ensemble.connectTo(ensemble.peer(1));
-            setUp.raw().create("/load", null).block(PATIENCE);
-            setUp.close().block(PATIENCE);
+            setUp.raw().create("/load", null).block(SOON);
+            setUp.close().block(SOON);
             Writer writer = new Writer(1, ensemble.addresses());
             writer.start();
             awaitProgress(writer);
@@ -38,8 +36,8 @@ class StopIT {
             awaitProgress(writer);
             long gapMillis = writer.takeLongestGapMillis();
             writer.stop();
-            Awaitility.await().atMost(PATIENCE).until(writer::isIdle);
-            writer.client.close().block(PATIENCE);
+            Awaitility.await().until(writer::isIdle);
+            writer.client.close().block(SOON);
 
             assertThat(writer.errors).isEmpty();
             assertThat(gapMillis).as("writes stood still for so long").isLessThan(3_000);
@@ -50,7 +48,6 @@ class StopIT {
             left.get(0).kill();
             ServerProcess last = left.get(1);
             Awaitility.await("the last one has no quorum")
-                    .atMost(PATIENCE)
                     .until(() -> ensemble.status(last)
                             .filter(status -> !status.serving())
                             .isPresent());
@@ -64,7 +61,6 @@ class StopIT {
     private static void awaitProgress(Writer writer) {
         long goal = writer.acknowledged() + 100;
         Awaitility.await("writes go on")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> writer.acknowledged() >= goal || !writer.errors.isEmpty());
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,16 +21,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows the steps of {@code rsocket-server/docs/tls.md} under load: an ensemble and its clients migrate to TLS, and
  * then to another CA. No client may see an error beyond its own retries, and no write may be lost.
  */
-@Timeout(900)
 class TlsChange {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int WRITES_BETWEEN = 3;
 
     @TempDir
@@ -101,8 +99,8 @@ class TlsChange {
 
     private ReconfigurableClients.Native startLoad() {
         FluxkeeperClient setUp = ensemble.connectTo(ensemble.peer(1));
-        setUp.raw().create("/load", null).block(PATIENCE);
-        setUp.close().block(PATIENCE);
+        setUp.raw().create("/load", null).block(SOON);
+        setUp.close().block(SOON);
         ReconfigurableClients.Native ofJava = new ReconfigurableClients.Native("java", ensemble.addresses());
         users.add(ofJava);
         users.add(new ReconfigurableClients.OfZooKeeper("zookeeper", zooKeeperPorts));
@@ -146,17 +144,14 @@ class TlsChange {
     private void awaitProgress() {
         int[] goals =
                 users.stream().mapToInt(user -> user.written() + WRITES_BETWEEN).toArray();
-        Awaitility.await("all users get on")
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> {
-                    boolean all = true;
-                    for (int i = 0; i < goals.length; i++) {
-                        users.get(i).checkUnharmed();
-                        all &= users.get(i).hasChanged() && users.get(i).written() >= goals[i];
-                    }
-                    return all;
-                });
+        Awaitility.await("all users get on").pollInterval(Duration.ofMillis(20)).until(() -> {
+            boolean all = true;
+            for (int i = 0; i < goals.length; i++) {
+                users.get(i).checkUnharmed();
+                all &= users.get(i).hasChanged() && users.get(i).written() >= goals[i];
+            }
+            return all;
+        });
     }
 
     /**
@@ -166,7 +161,6 @@ class TlsChange {
      */
     private void awaitAllToTake(int times) {
         Awaitility.await("all peers take the replaced files")
-                .atMost(PATIENCE)
                 .until(() -> ensemble.peers.stream()
                         .allMatch(peer -> peer.outputSinceStart()
                                         .lines()
@@ -186,7 +180,7 @@ class TlsChange {
                             .withoutSession()
                             .requestTimeout(Duration.ofSeconds(5))
                             .connect()
-                            .block(PATIENCE))
+                            .block(SOON))
                     .hasMessageContaining("the peer requires a trusted client certificate");
         }
     }
@@ -194,14 +188,14 @@ class TlsChange {
     /** Queries this peer only. */
     private void checkThatItHasEverything(ServerProcess peer) {
         FluxkeeperClient client = peer.connect();
-        client.raw().sync().block(PATIENCE);
+        client.raw().sync().block(SOON);
         for (ReconfigurableClient user : users) {
-            ServerReply.Data found = client.raw().get(user.path).block(PATIENCE);
+            ServerReply.Data found = client.raw().get(user.path).block(SOON);
             assertThat(found.stat().version())
                     .as("%s at peer %d", user.path, peer.id)
                     .isEqualTo(user.written());
             assertThat(new String(found.data(), StandardCharsets.US_ASCII)).isEqualTo(String.valueOf(user.written()));
         }
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 }

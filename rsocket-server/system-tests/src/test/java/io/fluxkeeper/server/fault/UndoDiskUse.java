@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -23,7 +24,6 @@ import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,9 +34,7 @@ import reactor.core.publisher.Flux;
  * its values keep changing. The test moves the clock of the peer's transactions through 30 hours, which end when the most restore points
  * are promised.
  */
-@Timeout(3_600)
 class UndoDiskUse {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int QUARTERS_PER_HOUR = 4;
     private static final int QUARTERS = 30 * QUARTERS_PER_HOUR;
     private static final int BUSY_QUARTERS = 2 * QUARTERS_PER_HOUR;
@@ -71,13 +69,12 @@ class UndoDiskUse {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(address)
                 .withoutSession()
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .start();
         try {
-            await().atMost(PATIENCE)
-                    .until(() -> client.admin().settings().block(PATIENCE).settings().stream()
-                            .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
-                                    && setting.value() == SemanticsVersion.known()));
+            await().until(() -> client.admin().settings().block(SOON).settings().stream()
+                    .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
+                            && setting.value() == SemanticsVersion.known()));
             write(client, IntStream.range(0, znodes), valueBytes);
             long usedMax = 0;
             for (int quarter = 1; quarter < QUARTERS; quarter++) {

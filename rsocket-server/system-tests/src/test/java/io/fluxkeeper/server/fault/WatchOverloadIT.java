@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,14 +29,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches and their events at a real peer with a heap of 256 MiB. */
-@Timeout(180)
 @Tag("slow")
 class WatchOverloadIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] LARGE = new byte[1_000_000];
     private static final int WATCHERS = 400;
 
@@ -55,8 +53,7 @@ class WatchOverloadIT {
                 directory,
                 List.of("--websocket-port", "" + ports.get(1), "--zookeeper-port", "" + ports.get(2)));
         peer.start();
-        await().atMost(PATIENCE)
-                .until(() -> peer.status().filter(status -> status.serving()).isPresent());
+        await().until(() -> peer.status().filter(status -> status.serving()).isPresent());
     }
 
     @AfterEach
@@ -76,8 +73,8 @@ class WatchOverloadIT {
                 .addresses(peer.clientAddress)
                 .sessionTimeout(Duration.ofSeconds(30))
                 .connect()
-                .block(PATIENCE);
-        clients.add(() -> client.close().onErrorComplete().block(PATIENCE));
+                .block(SOON);
+        clients.add(() -> client.close().onErrorComplete().block(SOON));
         return client;
     }
 
@@ -98,8 +95,7 @@ class WatchOverloadIT {
     }
 
     private void awaitWatches(FluxkeeperClient client, int count) {
-        await().atMost(PATIENCE)
-                .until(() -> client.admin().status().block(PATIENCE).watches() == count);
+        await().until(() -> client.admin().status().block(SOON).watches() == count);
     }
 
     @Test
@@ -123,21 +119,21 @@ class WatchOverloadIT {
             bystander.watch(WatchSpec.znode("/b" + i)).subscribe(event -> {}, refused -> refusals.incrementAndGet());
         }
         zooKeeper().exists("/a", event -> events.incrementAndGet());
-        await().atMost(PATIENCE).until(() -> refusals.get() > 0);
-        bystander.raw().create("/a", null).block(PATIENCE);
-        await().atMost(PATIENCE).until(() -> events.get() == 2);
+        await().until(() -> refusals.get() > 0);
+        bystander.raw().create("/a", null).block(SOON);
+        await().until(() -> events.get() == 2);
         assertThat(disconnections).hasValue(0);
     }
 
     @Test
     void watchersThatDoNotReadStopNeitherTheWriterNorAReader() throws Exception {
         FluxkeeperClient writer = client();
-        writer.raw().create("/large", null).block(PATIENCE);
+        writer.raw().create("/large", null).block(SOON);
         AtomicInteger events = new AtomicInteger();
         client().watch(WatchSpec.znode("/large").includingData()).subscribe(event -> events.incrementAndGet());
         awaitWatches(writer, 1);
-        writer.raw().set("/large", LARGE).block(PATIENCE);
-        await().atMost(PATIENCE).until(() -> events.get() == 1);
+        writer.raw().set("/large", LARGE).block(SOON);
+        await().until(() -> events.get() == 1);
 
         NonReadingWatcher withManyStreams = nonReader(false);
         for (int i = 0; i < WATCHERS; i++) {
@@ -146,19 +142,19 @@ class WatchOverloadIT {
         }
         awaitWatches(writer, 1 + 2 * WATCHERS);
         for (int i = 0; i < 3; i++) {
-            writer.raw().set("/large", LARGE).block(PATIENCE);
+            writer.raw().set("/large", LARGE).block(SOON);
         }
         for (int i = 0; i < WATCHERS; i++) {
             nonReader(false).open("observe", "/large");
         }
-        writer.raw().set("/large", LARGE).block(PATIENCE);
-        await().atMost(PATIENCE).until(() -> events.get() == 5);
+        writer.raw().set("/large", LARGE).block(SOON);
+        await().until(() -> events.get() == 5);
     }
 
     @Test
     void aClientWithManyWatchesOfALargeValueGetsThemAllOnOneConnection() {
         FluxkeeperClient client = client();
-        client.raw().create("/large", null).block(PATIENCE);
+        client.raw().create("/large", null).block(SOON);
         for (int i = 0; i < 1_000; i++) { // the next ones share the pipeline
             client.watch(WatchSpec.znode(i < WATCHERS / 4 ? "/large" : "/other").includingData())
                     .subscribe(event -> received.incrementAndGet());
@@ -168,8 +164,8 @@ class WatchOverloadIT {
         }
         awaitWatches(client, 1_000 + WATCHERS / 4);
         client.sessionStates().skip(1).subscribe(state -> disconnections.incrementAndGet());
-        client.raw().set("/large", LARGE).block(PATIENCE);
-        await().atMost(PATIENCE).until(() -> received.get() == WATCHERS / 2);
+        client.raw().set("/large", LARGE).block(SOON);
+        await().until(() -> received.get() == WATCHERS / 2);
         assertThat(disconnections).hasValue(0);
     }
 
@@ -206,7 +202,7 @@ class WatchOverloadIT {
             beforeResponse.add(seen);
         }
         assertThat(beforeResponse)
-                .allSatisfy(seen -> assertThat(seen).succeedsWithin(PATIENCE).isEqualTo(ephemerals));
+                .allSatisfy(seen -> assertThat(seen).succeedsWithin(SOON).isEqualTo(ephemerals));
         assertThat(disconnections).hasValue(0);
     }
 
@@ -237,7 +233,7 @@ class WatchOverloadIT {
             for (int i = 0; i < rounds; i++) {
                 writer.multi(sets);
             }
-            await().atMost(PATIENCE).until(() -> received.get() == rounds * sets.size());
+            await().until(() -> received.get() == rounds * sets.size());
             assertThat(peer.output()).containsOnlyOnce("furthest behind in reading watch events");
             awaitWatches(observer, 1);
             assertThat(disconnections).hasValue(0);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -15,7 +16,6 @@ import org.awaitility.Awaitility;
 /** Eight clients that write continuously, and the final checks on their writes. */
 final class Writers {
     private static final int COUNT = 8;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final List<Writer> writers = new ArrayList<>();
 
@@ -29,9 +29,9 @@ final class Writers {
         FluxkeeperClient setUp = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .connect()
-                .block(PATIENCE); // the session makes it exactly-once
-        setUp.raw().create("/load", null).block(PATIENCE);
-        setUp.close().block(PATIENCE);
+                .block(SOON); // the session makes it exactly-once
+        setUp.raw().create("/load", null).block(SOON);
+        setUp.close().block(SOON);
         Writers all = new Writers();
         for (int i = 0; i < COUNT; i++) {
             all.writers.add(new Writer(i, addresses));
@@ -52,7 +52,7 @@ final class Writers {
     void awaitProgress(int each) {
         long[] goals = writers.stream().mapToLong(w -> w.acknowledged() + each).toArray();
         Awaitility.await("every client gets answers")
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> {
                     for (int i = 0; i < goals.length; i++) {
@@ -75,7 +75,7 @@ final class Writers {
     private void stop() {
         writers.forEach(Writer::stop);
         Awaitility.await("every write is answered")
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .until(() -> writers.stream().allMatch(Writer::isIdle));
     }
 
@@ -102,34 +102,34 @@ final class Writers {
         List<TreeMap<String, String>> trees = new ArrayList<>();
         for (ServerProcess peer : peers) {
             FluxkeeperClient client = peer.connect();
-            client.raw().sync().block(PATIENCE);
+            client.raw().sync().block(SOON);
             TreeMap<String, String> tree = new TreeMap<>();
             collect(client, "/load", tree);
             trees.add(tree);
             for (Writer writer : writers) {
-                ServerReply.Data data = client.raw().get(writer.path).block(PATIENCE);
+                ServerReply.Data data = client.raw().get(writer.path).block(SOON);
                 assertThat((long) data.stat().version()).as(writer.path).isEqualTo(writer.acknowledged());
                 assertThat(new String(data.data(), StandardCharsets.US_ASCII))
                         .isEqualTo(writer.acknowledged() + Writer.PADDING);
             }
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
         assertThat(trees).allSatisfy(tree -> assertThat(tree).isEqualTo(trees.get(0)));
         assertThat(trees.get(0)).hasSize(1 + 2 * writers.size());
     }
 
     private static void collect(FluxkeeperClient client, String path, TreeMap<String, String> tree) {
-        ServerReply.Data data = client.raw().get(path).block(PATIENCE);
+        ServerReply.Data data = client.raw().get(path).block(SOON);
         tree.put(
                 path,
                 data.stat() + " "
                         + (data.data() == null ? "null" : new String(data.data(), StandardCharsets.US_ASCII)));
-        for (String name : client.raw().children(path).block(PATIENCE).names()) {
+        for (String name : client.raw().children(path).block(SOON).names()) {
             collect(client, path + "/" + name, tree);
         }
     }
 
     void close() {
-        writers.forEach(writer -> writer.client.close().block(PATIENCE));
+        writers.forEach(writer -> writer.client.close().block(SOON));
     }
 }

@@ -1,17 +1,16 @@
 package io.fluxkeeper.server.kubernetes;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /** A cluster in its own user, process, mount and network namespaces. Closing it ends every process in them. */
 public final class TestCluster implements AutoCloseable {
     private static final Path SCRIPTS =
             Path.of("system-tests/src/test/resources/kubernetes").toAbsolutePath();
-    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
     private static final int REPORTED_CHARACTERS_MAX = 3_000;
 
     /** The kubelet has no streaming API, so a shell function stands in for {@code kubectl exec POD -- COMMAND}. */
@@ -73,7 +72,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private ChildProcess.Result attempt(String commands) {
-        return inside("timeout", COMMAND_TIMEOUT.toSeconds(), "bash", "-c", PRELUDE + commands)
+        return inside("timeout", SOON.toSeconds(), "bash", "-c", PRELUDE + commands)
                 .run();
     }
 
@@ -113,7 +112,7 @@ public final class TestCluster implements AutoCloseable {
         try (namespaces) {
             ProcessHandle.of(namespaces.pid())
                     .ifPresent(unshare -> unshare.children().forEach(ProcessHandle::destroyForcibly));
-            namespaces.awaitExit(COMMAND_TIMEOUT);
+            namespaces.awaitExit(SOON);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.cli.Cli;
@@ -8,7 +9,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -33,7 +33,7 @@ public record CommandLines(String address) {
 
     /** Waits until a new ensemble has raised its semantics version and enforces ACLs, shortly after startup. */
     void awaitSettings() {
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(SOON)
                 .until(() -> run("--json", "settings").out().contains("{\"name\":\"enforceAcls\",\"value\":1,"));
     }
 

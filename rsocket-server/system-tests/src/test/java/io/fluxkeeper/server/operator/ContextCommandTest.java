@@ -14,12 +14,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests CLI contexts in separate processes, each with its own environment. */
-@Timeout(300)
 @Tag("slow")
 class ContextCommandTest {
     @RegisterExtension

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.operator.CommandLines.Run;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -17,16 +17,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output, changes and errors of {@code fluxkeeper ensemble}. */
-@Timeout(120)
 @Tag("slow")
 class EnsembleCommandTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static EmbeddedEnsemble ensemble;
     private static CommandLines commands;
@@ -106,7 +103,6 @@ class EnsembleCommandTest {
     }
 
     @Test
-    @Timeout(30)
     void aChangeThatCannotCompleteEndsAtTheTimeout() {
         List<Integer> ports = TestPorts.take(2);
         try {
@@ -129,8 +125,7 @@ class EnsembleCommandTest {
             FutureTask<Run> waiting =
                     new FutureTask<>(() -> commands.run("ensemble", "--timeout", "1m", absent + role));
             new Thread(waiting).start();
-            await().atMost(SOON)
-                    .until(() -> commands.run("ensemble").lines().stream().anyMatch(line -> line.startsWith("4 ")));
+            await().until(() -> commands.run("ensemble").lines().stream().anyMatch(line -> line.startsWith("4 ")));
 
             assertThat(row(commands.run("ensemble", absent + ":observer"), 4)).containsSequence("observer", "no");
 

@@ -17,11 +17,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Writing, browsing and restoring values with the command line and its shell. */
-@Timeout(120)
 @Tag("slow")
 class EverydayCommandsTest {
     @RegisterExtension

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,22 +9,18 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.operator.CommandLines.Run;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests leader transfer while clients write. */
-@Timeout(300)
 @Tag("slow")
 class HandoverCommandTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private EmbeddedEnsemble ensemble;
     private CommandLines commands;
@@ -42,7 +39,7 @@ class HandoverCommandTest {
     }
 
     private PeerId leader() {
-        await().atMost(SOON).until(() -> ensemble.leader().isPresent());
+        await().until(() -> ensemble.leader().isPresent());
         return ensemble.leader().orElseThrow();
     }
 
@@ -96,13 +93,12 @@ class HandoverCommandTest {
                 .isEqualTo("fluxkeeper: BAD_ARGUMENTS: peer " + leader + " leads already\n");
         assertThat(commands.run("handover", "--to", "9").err())
                 .contains("there is no peer 9 in the ensemble; the other peers are ");
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(commands.run("handover", "--to", gone.toString()))
-                        .isEqualTo(new Run(
-                                1,
-                                "",
-                                "fluxkeeper: BAD_ARGUMENTS: peer " + gone
-                                        + " is not connected to the leader, or is not following it\n")));
+        await().untilAsserted(() -> assertThat(commands.run("handover", "--to", gone.toString()))
+                .isEqualTo(new Run(
+                        1,
+                        "",
+                        "fluxkeeper: BAD_ARGUMENTS: peer " + gone
+                                + " is not connected to the leader, or is not following it\n")));
         assertThat(commands.run("handover", "--to", "0").err()).contains("--to: a peer id must be 1 to 255, not '0'");
         assertThat(leader()).isEqualTo(leader);
         String follower =

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A stranger or a typing error must not cost the past or the present. Each test needs a new ensemble. */
 @Tag("slow")
 class PastGuardsTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
 
     @TempDir
     private Path data;
@@ -73,8 +72,7 @@ class PastGuardsTest {
         for (int i = 0; i < 3; i++) {
             put("/a", Integer.toString(i).repeat(100_000));
         }
-        await().atMost(SOON)
-                .until(() -> client.raw().undoLimits().block(SOON).usage().ageMillis() > 14);
+        await().until(() -> client.raw().undoLimits().block(SOON).usage().ageMillis() > 14);
         assertThat(exits(2, "settings", "undoMillis=14").err()).contains("0.014s", "14d", "--yes");
         exits(2, "settings", "undoMillis=0s");
         exits(2, "settings", "undoBytesMax=64KiB");

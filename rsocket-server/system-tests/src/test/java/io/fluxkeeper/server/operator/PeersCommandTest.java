@@ -17,11 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the command identifies a slow peer. */
-@Timeout(180)
 @Tag("slow")
 class PeersCommandTest {
     /** Above both the latency of a busy machine and the minimum latency that can count as slow. */

@@ -13,12 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands whose process lacks something, or whose files change while they run. */
-@Timeout(120)
 @Tag("slow")
 class SurroundingsTest {
     @RegisterExtension

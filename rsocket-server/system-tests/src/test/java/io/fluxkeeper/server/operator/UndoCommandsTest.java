@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +34,6 @@ import reactor.core.publisher.Flux;
 /** The commands that read, revert and purge the past, and {@code setacl -R}. */
 @Tag("slow")
 class UndoCommandsTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final String ANNA = "--auth=anna:secret";
     private static final String OWN = "auth::cdrwa";
 
@@ -153,8 +153,7 @@ class UndoCommandsTest {
     @Test
     void aValueThatIsNotKeptIsNeverLeftOutSilently() {
         fill("/hot", 500);
-        String then = await().atMost(SOON)
-                .pollDelay(Duration.ZERO)
+        String then = await().pollDelay(Duration.ZERO)
                 .until(
                         UndoCommandsTest::overwriteHotZnodesTwice,
                         zxid -> client.asOf(zxid)

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,21 +13,17 @@ import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code watch … -- COMMAND} with real child processes. */
-@Timeout(120)
 @Tag("slow")
 class WatchProgramTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -159,7 +156,7 @@ class WatchProgramTest {
         Thread command =
                 new Thread(() -> code[0] = watch(before, "--subtree", script).code());
         command.start();
-        await().atMost(SOON).until(() -> logged().contains("started"));
+        await().until(() -> logged().contains("started"));
         command.interrupt();
         command.join();
         assertThat(code[0]).isEqualTo(130);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.peer;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,7 +33,7 @@ class ForeignPeersTest {
 
     @AfterAll
     static void closeLoops() {
-        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
+        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(SOON);
     }
 
     @Test

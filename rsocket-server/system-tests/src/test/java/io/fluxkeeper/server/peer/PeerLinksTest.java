@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.peer;
 
+import static io.fluxkeeper.core.timeout.Waits.NEVER;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +30,9 @@ import reactor.netty.resources.LoopResources;
 /** Tests the links of two or three peers in one JVM, over loopback TCP. */
 @Tag("slow")
 class PeerLinksTest {
+    /** Runs out if the connection is still open. */
+    private static final Duration BRIEF_READ = Duration.ofMillis(10);
+
     private static LoopResources loops;
 
     private final Map<Integer, InetSocketAddress> addresses = TestPeer.addresses();
@@ -42,7 +47,7 @@ class PeerLinksTest {
     @AfterAll
     static void closeLoops() {
         LeakCollector.requireNoLeak();
-        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
+        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(SOON);
     }
 
     @AfterEach
@@ -312,13 +317,14 @@ class PeerLinksTest {
     void connectionsOverTheLimitAreClosedImmediately() throws Exception {
         TestPeer.Options options = new TestPeer.Options();
         options.bounds = new PeerLinksConfig.Bounds(1 << 20, 1 << 20, 100, 2);
+        options.timing = TestPeer.timing(NEVER, NEVER);
         start(1, options);
         int port = addresses.get(1).getPort();
         try (Socket first = new Socket("127.0.0.1", port);
                 Socket second = new Socket("127.0.0.1", port);
                 Socket third = new Socket("127.0.0.1", port)) {
             // Which connection arrives last depends on event loop scheduling.
-            await().atMost(Duration.ofSeconds(10)).until(() -> isClosed(first) || isClosed(second) || isClosed(third));
+            await().until(() -> isClosed(first) || isClosed(second) || isClosed(third));
         }
     }
 
@@ -337,7 +343,7 @@ class PeerLinksTest {
     }
 
     private static boolean isClosed(Socket socket) throws Exception {
-        socket.setSoTimeout(10);
+        socket.setSoTimeout((int) BRIEF_READ.toMillis());
         try {
             return socket.getInputStream().read() < 0;
         } catch (SocketTimeoutException open) {
@@ -346,7 +352,7 @@ class PeerLinksTest {
     }
 
     private static boolean closes(Socket socket) throws Exception {
-        socket.setSoTimeout((int) TestPeer.WAIT.toMillis());
+        socket.setSoTimeout((int) SOON.toMillis());
         InputStream in = socket.getInputStream();
         try {
             while (in.read() >= 0) {}

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.peer;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,7 +47,7 @@ class PeerRejectionTest {
     @AfterAll
     static void closeLoops() {
         LeakCollector.requireNoLeak();
-        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
+        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(SOON);
     }
 
     @BeforeEach
@@ -126,14 +127,14 @@ class PeerRejectionTest {
     void duplicateProcessCannotTakeOverALiveLinkRegardlessOfItsClock() {
         RSocket first = connector(new PeerHandshake(3, 2, 7, "zab", 9).toBytes())
                 .connect(transport())
-                .block(TestPeer.WAIT);
+                .block(SOON);
         open(first, 0, Flux.never());
         open(first, 1, Flux.never());
         await().until(() -> two.mailbox.upLink(3) == 1);
         RSocket second = connector(new PeerHandshake(3, 2, 7, "zab", 99).toBytes())
                 .connect(transport())
-                .block(TestPeer.WAIT);
-        assertThatThrownBy(() -> second.onClose().block(TestPeer.WAIT))
+                .block(SOON);
+        assertThatThrownBy(() -> second.onClose().block(SOON))
                 .isInstanceOf(RejectedSetupException.class)
                 .hasMessageMatching(
                         "peer 3 runs already: another process of it at .*127.0.0.1:\\d+ is linked with peer 2");
@@ -170,7 +171,7 @@ class PeerRejectionTest {
         addresses.remove(2);
         two = new TestPeer(2, loops, options).start(addresses);
         RSocket caller = welcomeCaller();
-        caller.onClose().onErrorComplete().block(TestPeer.WAIT);
+        caller.onClose().onErrorComplete().block(SOON);
         assertThat(two.mailbox.all()).isEmpty();
     }
 
@@ -179,7 +180,7 @@ class PeerRejectionTest {
         RSocket caller = welcomeCaller();
         caller.requestChannel(Flux.just(DefaultPayload.create("no hello")).concatWith(Flux.never()))
                 .subscribe(Payload::release, error -> {});
-        caller.onClose().onErrorComplete().block(TestPeer.WAIT);
+        caller.onClose().onErrorComplete().block(SOON);
     }
 
     @Test
@@ -195,7 +196,7 @@ class PeerRejectionTest {
             int links = two.mailbox.links(3).length();
             open(caller, 0, Flux.just(DefaultPayload.create(wrong)).delaySubscription(untilUp(links)));
             open(caller, 1, Flux.never());
-            caller.onClose().onErrorComplete().block(TestPeer.WAIT);
+            caller.onClose().onErrorComplete().block(SOON);
             await().until(() -> two.mailbox.upLink(3) == 0);
         }
         assertThat(two.mailbox.links(3)).isEqualTo("+1 -1 +2 -2 +3 -3");
@@ -206,7 +207,7 @@ class PeerRejectionTest {
         RSocket caller = welcomeCaller();
         // The default subscriber requests unbounded demand.
         caller.requestChannel(Flux.just(hello(0)).concatWith(Flux.never())).subscribe(Payload::release, error -> {});
-        caller.onClose().onErrorComplete().block(TestPeer.WAIT);
+        caller.onClose().onErrorComplete().block(SOON);
     }
 
     private Flux<Long> untilUp(int linksBefore) {
@@ -241,7 +242,7 @@ class PeerRejectionTest {
     private RSocket welcomeCaller() {
         return connector(new PeerHandshake(3, 2, 7, "zab", 1).toBytes())
                 .connect(transport())
-                .block(TestPeer.WAIT);
+                .block(SOON);
     }
 
     private void assertRefused(PeerHandshake introduction, String sentence) {
@@ -249,8 +250,8 @@ class PeerRejectionTest {
     }
 
     private void assertRefused(byte[] introduction, String sentence, ReplicaInput... reported) {
-        RSocket caller = connector(introduction).connect(transport()).block(TestPeer.WAIT);
-        assertThatThrownBy(() -> caller.onClose().block(TestPeer.WAIT))
+        RSocket caller = connector(introduction).connect(transport()).block(SOON);
+        assertThatThrownBy(() -> caller.onClose().block(SOON))
                 .isInstanceOf(RejectedSetupException.class)
                 .hasMessage(sentence);
         assertThat(two.mailbox.all()).containsExactly(reported);

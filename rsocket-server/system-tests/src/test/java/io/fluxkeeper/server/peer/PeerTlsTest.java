@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.peer;
 
-import static io.fluxkeeper.server.peer.TestPeer.WAIT;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -54,7 +54,7 @@ class PeerTlsTest {
 
     @AfterAll
     static void close() {
-        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(WAIT);
+        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(SOON);
     }
 
     private static TestPeer.Options options(String use) {
@@ -86,7 +86,7 @@ class PeerTlsTest {
         addresses.put(1, new InetSocketAddress("127.0.0.1", ports.get(0)));
         TestPeer.Options dialling = options("both");
         Duration pause = Duration.ofMillis(400); // usually lets the other peer start before the retry
-        dialling.timing = new PeerLinksConfig.Timing(WAIT, pause, pause, pause, Duration.ofSeconds(1), WAIT, WAIT);
+        dialling.timing = new PeerLinksConfig.Timing(SOON, pause, pause, pause, Duration.ofSeconds(1), SOON, SOON);
         TestPeer first = new TestPeer(1, loops, options("both"));
         first.options.tls.registerPlainMeters(new PeerMeters(first.registry, 1));
         try (TestPeer second = new TestPeer(2, loops, dialling).start(addresses)) {
@@ -125,8 +125,8 @@ class PeerTlsTest {
         RSocket socket = RSocketConnector.create()
                 .setupPayload(DefaultPayload.create(new PeerHandshake(2, 1, 7, "zab", 1).toBytes()))
                 .connect(TcpClientTransport.create(caller))
-                .block(WAIT);
-        assertThatThrownBy(() -> socket.onClose().block(WAIT))
+                .block(SOON);
+        assertThatThrownBy(() -> socket.onClose().block(SOON))
                 .isInstanceOf(RejectedSetupException.class)
                 .hasMessage(why);
     }

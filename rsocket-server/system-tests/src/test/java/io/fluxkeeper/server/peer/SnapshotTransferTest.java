@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.peer;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,7 +48,7 @@ class SnapshotTransferTest {
     @AfterAll
     static void closeLoops() {
         LeakCollector.requireNoLeak();
-        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
+        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(SOON);
     }
 
     @BeforeEach

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.server.loop.BlobTasks;
@@ -34,7 +35,7 @@ import reactor.netty.resources.LoopResources;
 
 /** One peer's links, with a mailbox and a store that tests can inspect. */
 final class TestPeer implements AutoCloseable {
-    static final Duration WAIT = Duration.ofSeconds(20);
+    static final Duration WAIT = Waits.SOON;
 
     /** Fast retries, and timeouts that are generous enough for a loaded machine. */
     static final PeerLinksConfig.Timing TIMING = timing(Duration.ofSeconds(15), Duration.ofMinutes(1));

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import example.BarrierExamples;
@@ -13,13 +13,11 @@ import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Runs the examples of reactive-client/docs/recipes.md from the section on partitions onward. */
-@Timeout(120)
 class DistributedExamplesTest {
     @RegisterExtension
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(1);

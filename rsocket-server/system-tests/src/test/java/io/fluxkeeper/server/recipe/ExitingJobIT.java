@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,14 +18,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** A shutdown hook closes the client in an orderly way, even if a job has called {@code System.exit}. */
 @Tag("slow")
-@Timeout(240)
 class ExitingJobIT {
     private static final SharedQueue<String> QUEUE =
             SharedQueue.of("/queue", String.class).attempts(3);
@@ -63,7 +62,7 @@ class ExitingJobIT {
         for (String thread : List.of("timer", "blocking", "elastic")) {
             ChildProcess.Result result = Launcher.java("-Dreactor.schedulers.defaultPoolSize=1")
                     .main(Application.class, SCENE.server().clientAddress(), thread)
-                    .run(Duration.ofSeconds(70));
+                    .run(SOON);
             assertThat(result.code()).as(result.output()).isEqualTo(EXIT_CODE);
             if (thread.equals("timer")) { // skips three crashes, each of which would take a JVM
                 String bad = client.at("/queue/ready").childNames().blockLast();
@@ -74,7 +73,7 @@ class ExitingJobIT {
         Queue<String> started = new ConcurrentLinkedQueue<>();
         Disposable consumer =
                 QUEUE.consume(client, 2, job -> Mono.just(started.add(job))).subscribe();
-        await().atMost(Duration.ofMinutes(1)).until(() -> QUEUE.size(client).block() == 0);
+        await().atMost(SOON).until(() -> QUEUE.size(client).block() == 0);
         consumer.dispose();
 
         assertThat(started).containsExactly("healthy");

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,10 +12,8 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.testing.FluxkeeperExtension;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Timeout(120)
 @Tag("slow")
 class FluxkeeperExtensionTest {
     @RegisterExtension
@@ -37,7 +35,7 @@ class FluxkeeperExtensionTest {
         FluxkeeperClient client = fluxkeeper.client();
         client.raw().create("/of-the-session", null, CreateMode.EPHEMERAL).block(SOON);
         fluxkeeper.cutOff(client);
-        await().atMost(SOON).until(() -> client.sessionStates().blockFirst(SOON) instanceof SessionState.Suspended);
+        await().until(() -> client.sessionStates().blockFirst(SOON) instanceof SessionState.Suspended);
         fluxkeeper.reconnect(client);
         assertThat(client.raw().exists("/of-the-session").block(SOON)).isNotNull();
         fluxkeeper.expireSession(client);

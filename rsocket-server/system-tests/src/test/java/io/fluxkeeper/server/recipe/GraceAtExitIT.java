@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -14,16 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Mono;
 
 /** With {@code closeOnExit()}, the JVM ends only after the jobs' grace period and the close of the session. */
 @Tag("slow")
-@Timeout(120)
 class GraceAtExitIT {
     private static final SharedQueue<String> QUEUE = SharedQueue.of("/queue", String.class);
     private static final DistributedLock LOCK = DistributedLock.of("/lock");
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** Longer than any other wait at exit. */
     private static final Duration JOB = Duration.ofSeconds(6);
@@ -38,7 +36,7 @@ class GraceAtExitIT {
         public static void main(String[] args) {
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(args[0])
-                    .sessionTimeout(PATIENCE)
+                    .sessionTimeout(Duration.ofMinutes(1))
                     .closeOnExit()
                     .connect()
                     .block();
@@ -46,7 +44,7 @@ class GraceAtExitIT {
             CompletableFuture<Void> begun = new CompletableFuture<>();
             QUEUE.process(
                             client,
-                            Worker.named("a").grace(PATIENCE),
+                            Worker.named("a").grace(SOON),
                             taken -> Mono.delay(JOB).doFirst(() -> begun.complete(null)))
                     .onErrorComplete()
                     .subscribe();
@@ -62,7 +60,7 @@ class GraceAtExitIT {
 
         ChildProcess.Result result = Launcher.java()
                 .main(Application.class, SCENE.server().clientAddress())
-                .run(PATIENCE);
+                .run(SOON);
 
         assertThat(result.code()).as(result.output()).isZero();
         assertThat(QUEUE.size(client).block()).isZero();

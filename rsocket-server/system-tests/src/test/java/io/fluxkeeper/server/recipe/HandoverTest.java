@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -27,7 +27,6 @@ import reactor.core.publisher.Mono;
  * Many clients wait for one lock. The cost of a handover, measured by the peer's metrics, must not grow with the number
  * of waiters. {@code -Dqueue.clients=1000} tries a longer queue.
  */
-@Timeout(600)
 class HandoverTest {
     private static final int CLIENTS = Integer.getInteger("queue.clients", 30);
     private static final int HANDOVERS = 10;
@@ -38,7 +37,6 @@ class HandoverTest {
     /** A short queue that still outlasts all handovers. */
     private static final int FEW = HANDOVERS + 5;
 
-    private static final Duration SOON = Duration.ofSeconds(300);
     private static final Duration QUIET = Duration.ofMillis(200);
     private static final String ITEMS = "fluxkeeper.client.watch.items";
     private static final String HEARTBEAT = Routes.SESSION_HEARTBEAT.name();
@@ -98,13 +96,8 @@ class HandoverTest {
      * Waits until the given number of clients is queued with one stream each.
      */
     private static void awaitLine(FluxkeeperClient client, LockSpec spec, int places) {
-        await().atMost(SOON)
-                .until(() -> client.raw()
-                                        .children(spec.toString())
-                                        .block(SOON)
-                                        .names()
-                                        .size()
-                                == places
+        await().until(() ->
+                client.raw().children(spec.toString()).block(SOON).names().size() == places
                         && client.admin().status().block(SOON).watches() == places);
     }
 
@@ -123,7 +116,7 @@ class HandoverTest {
         for (int had = leases.size(); had < held; had++) {
             int before = had;
             leases.get(had - 1).release().block(SOON);
-            await().atMost(SOON).pollInterval(Duration.ofMillis(2)).until(() -> leases.size() > before);
+            await().pollInterval(Duration.ofMillis(2)).until(() -> leases.size() > before);
         }
     }
 

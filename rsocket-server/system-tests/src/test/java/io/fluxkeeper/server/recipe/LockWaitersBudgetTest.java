@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -16,7 +17,6 @@ import reactor.core.publisher.Mono;
 /** A lock is handed on although later waiters hold all of the peer's memory for streams. */
 @Tag("slow")
 class LockWaitersBudgetTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int WAITERS = 200;
 
     @Test

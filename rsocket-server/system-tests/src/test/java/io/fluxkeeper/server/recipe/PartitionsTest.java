@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,14 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-@Timeout(120)
 @Tag("slow")
 class PartitionsTest {
     @RegisterExtension
@@ -34,8 +32,7 @@ class PartitionsTest {
     }
 
     private static void awaitSizes(FluxkeeperClient client, Partitions partitions, Integer... sizes) {
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(sizes(client, partitions)).containsExactly(sizes));
+        await().untilAsserted(() -> assertThat(sizes(client, partitions)).containsExactly(sizes));
     }
 
     @Test
@@ -48,12 +45,12 @@ class PartitionsTest {
         Disposable two =
                 owners.work(partitions, fluxkeeper.client(), Worker.named("two").weight(3));
         awaitSizes(client, partitions, 25, 75);
-        await().atMost(SOON).until(() -> owners.owned() == 100);
+        await().until(() -> owners.owned() == 100);
         assertThat(owners.gains()).isEqualTo(175);
 
         two.dispose();
         awaitSizes(client, partitions, 100);
-        await().atMost(SOON).until(() -> owners.owned() == 100);
+        await().until(() -> owners.owned() == 100);
         one.dispose();
         awaitSizes(client, partitions);
         owners.assertNeverTwo();
@@ -85,7 +82,7 @@ class PartitionsTest {
         finished.tryEmitEmpty();
         assertThat(done.block(SOON)).hasSize(10);
         awaitSizes(client, partitions, 10);
-        await().atMost(SOON).until(() -> owners.owned() == 10);
+        await().until(() -> owners.owned() == 10);
         staying.dispose();
     }
 
@@ -98,14 +95,14 @@ class PartitionsTest {
         Disposable one = owners.work(partitions, lost, Worker.named("one"));
         awaitSizes(client, partitions, 50);
         Disposable two = owners.work(partitions, client, Worker.named("two"));
-        await().atMost(SOON).until(() -> owners.owned() == 50);
+        await().until(() -> owners.owned() == 50);
         awaitSizes(client, partitions, 25, 25);
 
         for (FluxkeeperClient expired : List.of(lost, client, lost)) { // one of these is always the assigner
             fluxkeeper.expireSession(expired);
             awaitSizes(client, partitions, 25, 25);
         }
-        await().atMost(SOON).until(() -> owners.owned() == 50);
+        await().until(() -> owners.owned() == 50);
         owners.assertNeverTwo();
         one.dispose();
         two.dispose();
@@ -132,7 +129,7 @@ class PartitionsTest {
         Disposable ten =
                 Partitions.of("/count", 10).join(client, Worker.named("a")).subscribe();
         Partitions same = Partitions.of("/count", 10);
-        await().atMost(SOON).until(() -> client.raw().exists("/count/workers").block(SOON) != null);
+        await().until(() -> client.raw().exists("/count/workers").block(SOON) != null);
         awaitSizes(client, same, 10);
         assertThatThrownBy(() -> Partitions.of("/count", 11)
                         .join(client, Worker.named("b"))

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,13 +19,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-@Timeout(120)
 @Tag("slow")
 class QueuesAndBarriersTest {
     @RegisterExtension
@@ -61,7 +59,7 @@ class QueuesAndBarriersTest {
                         .subscribe(done::add))
                 .toList();
         Flux.range(0, 60).flatMap(i -> queue.put(client, i), 10).blockLast(SOON);
-        await().atMost(SOON).until(() -> queue.size(client).block(SOON) == 0);
+        await().until(() -> queue.size(client).block(SOON) == 0);
 
         assertThat(done)
                 .containsExactlyInAnyOrderElementsOf(
@@ -87,7 +85,7 @@ class QueuesAndBarriersTest {
                     return Mono.never();
                 })
                 .subscribe();
-        await().atMost(SOON).until(() -> begun.size() == 1);
+        await().until(() -> begun.size() == 1);
         fluxkeeper.cutOff(dies);
         assertThat(queue.consume(client, 1, Mono::just).take(2).collectList().block(SOON))
                 .containsExactlyInAnyOrder("one", "two");
@@ -118,8 +116,8 @@ class QueuesAndBarriersTest {
                 .subscribe(done::add);
         queue.put(client, 1).block(SOON);
         queue.put(client, 2).block(SOON);
-        await().atMost(SOON).until(() -> done.equals(List.of(60, 30)));
-        await().atMost(SOON).until(() -> queue.failed(client).count().block(SOON) == 2);
+        await().until(() -> done.equals(List.of(60, 30)));
+        await().until(() -> queue.failed(client).count().block(SOON) == 2);
         assertThat(tries).containsExactlyInAnyOrder(0, 0, 1, 2);
         List<FailedElement> failed = queue.failed(client).collectList().block(SOON);
         assertThat(failed)
@@ -160,19 +158,18 @@ class QueuesAndBarriersTest {
         assertThat(passed).isEmpty();
 
         barrier.pass(client).block(SOON);
-        await().atMost(SOON).until(() -> passed.size() == 2);
+        await().until(() -> passed.size() == 2);
         barrier.pass(client).block(SOON);
     }
 
     private static void awaitChildren(FluxkeeperClient client, String path, int count) {
-        await().atMost(SOON)
-                .until(() -> client.raw()
-                                .children(path)
-                                .onErrorComplete()
-                                .blockOptional(SOON)
-                                .map(list -> list.names().size())
-                                .orElse(0)
-                        == count);
+        await().until(() -> client.raw()
+                        .children(path)
+                        .onErrorComplete()
+                        .blockOptional(SOON)
+                        .map(list -> list.names().size())
+                        .orElse(0)
+                == count);
     }
 
     @Test
@@ -185,7 +182,7 @@ class QueuesAndBarriersTest {
         assertThat(open).isEmpty();
         assertThat(latch.countDown(client).block(SOON)).isZero();
         latch.opened(fluxkeeper.client()).block(SOON);
-        await().atMost(SOON).until(() -> open.size() == 1);
+        await().until(() -> open.size() == 1);
         assertThat(latch.countDown(client).block(SOON)).isZero();
     }
 }

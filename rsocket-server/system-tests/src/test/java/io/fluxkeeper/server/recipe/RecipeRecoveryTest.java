@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -36,15 +36,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Tests that every recipe keeps working while it is subscribed to, whatever happens to the service. */
-@Timeout(120)
 @Tag("slow")
 class RecipeRecoveryTest {
+    /** A holder learns sooner than this that a restore has lost its lock. Its lease alone would last about 54 s. */
+    private static final Duration PROMISED_LOSS = Duration.ofSeconds(30);
+
     private static final PeerId PEER = new PeerId(1);
     private static final Duration SESSION = Duration.ofSeconds(1);
 
@@ -52,7 +53,6 @@ class RecipeRecoveryTest {
     private static final Duration REQUEST = Duration.ofSeconds(1);
 
     private static final Duration OUTAGE = Duration.ofMillis(2_500);
-    private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("outlasting.patience", 40));
     private static final int TREE_BYTES = 1_000_000;
 
     private static EmbeddedEnsemble ensemble;
@@ -120,7 +120,7 @@ class RecipeRecoveryTest {
     }
 
     private void expectAllToWork() {
-        assertThat(recipes.broken(PATIENCE)).isEmpty();
+        assertThat(recipes.broken(SOON)).isEmpty();
     }
 
     @Test
@@ -193,13 +193,13 @@ class RecipeRecoveryTest {
     @Test
     void lockReleasedAfterTheCopyIsFreeAfterARestore() throws IOException {
         DistributedLock lock = DistributedLock.of(root + "/released");
-        FluxkeeperClient holder = clientThatOutlivesRestarts(PATIENCE.dividedBy(8));
+        FluxkeeperClient holder = clientThatOutlivesRestarts(Duration.ofSeconds(5));
         try {
             Lease lease = lock.acquire(holder).block(SOON);
 
             undoByARestore(() -> lease.release().block(SOON));
 
-            assertThat(lock.using(one, fence -> Mono.just("held")).retry().blockFirst(PATIENCE))
+            assertThat(lock.using(one, fence -> Mono.just("held")).retry().blockFirst(SOON))
                     .isEqualTo("held");
         } finally {
             holder.close().block(SOON);
@@ -218,7 +218,7 @@ class RecipeRecoveryTest {
                     .over()
                     .subscribe(null, over::tryEmitError, over::tryEmitEmpty));
 
-            over.asMono().block(Duration.ofSeconds(30)); // the lease alone would last until about 54 s
+            over.asMono().block(PROMISED_LOSS);
         } finally {
             holder.close().block(SOON);
         }
@@ -226,7 +226,7 @@ class RecipeRecoveryTest {
 
     @Test
     void nextSessionAfterARestoreFindsNoZnodeOfTheLastOne() throws IOException {
-        FluxkeeperClient member = clientThatOutlivesRestarts(PATIENCE.dividedBy(8));
+        FluxkeeperClient member = clientThatOutlivesRestarts(Duration.ofSeconds(5));
         try {
             SessionId first = member.sessionEvents().blockFirst(SOON).session();
             member.raw().create(root + "/member", null, CreateMode.EPHEMERAL).block(SOON);
@@ -236,7 +236,7 @@ class RecipeRecoveryTest {
             member.sessionEvents()
                     .ofType(SessionEvent.Opened.class)
                     .filter(opened -> !opened.session().equals(first))
-                    .blockFirst(PATIENCE);
+                    .blockFirst(SOON);
             assertThat(member.at(root + "/member").stat().blockOptional(SOON)).isEmpty();
         } finally {
             member.close().block(SOON);
@@ -275,9 +275,8 @@ class RecipeRecoveryTest {
     @Test
     void recipesRecoverFromSessionExpiry() {
         ways.forEach(FaultyProxy::cut);
-        await().atMost(SOON)
-                .until(() ->
-                        user.raw().children(root + "/group").block(SOON).names().isEmpty());
+        await().until(() ->
+                user.raw().children(root + "/group").block(SOON).names().isEmpty());
         ways.forEach(FaultyProxy::heal);
         expectAllToWork();
     }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
@@ -31,7 +30,6 @@ import reactor.core.publisher.Mono;
  * Checks that the examples of reactive-client/docs/recipes.md are compiled in the package {@code example}, and work as
  * described.
  */
-@Timeout(120)
 class RecipesPageTest {
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -89,7 +87,7 @@ class RecipesPageTest {
     void leaderElectionExamplesWork() {
         client.raw().create("/clock", null).block(SOON);
         Disposable candidate = LeaderExamples.tick(client, "a").subscribe();
-        await().atMost(SOON).until(() -> client.raw().get("/clock").block(SOON).data() != null);
+        await().until(() -> client.raw().get("/clock").block(SOON).data() != null);
         assertThat(LeaderExamples.leader(client).blockFirst(SOON)).isEqualTo("a");
         candidate.dispose();
         scene.expectNothingLeftAt("/offices/clock");
@@ -98,8 +96,7 @@ class RecipesPageTest {
     @Test
     void groupMembershipExamplesWork() {
         Disposable worker = MemberExamples.work(client, "a").subscribe();
-        await().atMost(SOON)
-                .until(() -> MemberExamples.workers(client).blockFirst(SOON).equals(List.of("a")));
+        await().until(() -> MemberExamples.workers(client).blockFirst(SOON).equals(List.of("a")));
         worker.dispose();
         scene.expectNothingLeftAt("/workers");
         assertThat(MemberExamples.callOne(client, instance -> Mono.just("answer of " + instance.address()))

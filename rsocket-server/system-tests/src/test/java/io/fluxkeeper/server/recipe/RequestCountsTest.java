@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,10 +31,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Counts the requests that a peer answers for each recipe, apart from heartbeats. */
-@Timeout(900)
 @Tag("slow")
 class RequestCountsTest {
-    private static final Duration SOON = Duration.ofSeconds(600);
 
     /** Consumers share this many sessions. */
     private static final int CLIENTS = 10;

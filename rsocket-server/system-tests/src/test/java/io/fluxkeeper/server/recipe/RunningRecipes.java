@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.barrier.Barrier;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,12 +16,10 @@ import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-@Timeout(120)
 class SettingsTest {
     @RegisterExtension
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(1);
@@ -45,15 +43,15 @@ class SettingsTest {
         List<Limits> seen = new CopyOnWriteArrayList<>();
         Disposable following = setting.values(client).subscribe(seen::add);
         setting.set(client, new Limits(1, "fast")).block(SOON);
-        await().atMost(SOON).until(() -> seen.size() == 1);
+        await().until(() -> seen.size() == 1);
         client.raw().set("/config/limits", bytes("{\"requests\": \"many\"}")).block(SOON);
-        await().atMost(SOON).until(() -> failures.size() == 1);
+        await().until(() -> failures.size() == 1);
         client.raw().delete("/config/limits").block(SOON);
         setting.set(client, new Limits(2, "slow")).block(SOON);
         client.raw()
                 .set("/config/limits", bytes("{\"requests\": 3, \"mode\": \"new\", \"added\": \"later\"}"))
                 .block(SOON);
-        await().atMost(SOON).until(() -> seen.contains(new Limits(3, "new")));
+        await().until(() -> seen.contains(new Limits(3, "new")));
 
         assertThat(seen).startsWith(new Limits(1, "fast")).endsWith(new Limits(3, "new"));
         assertThat(failures)
@@ -72,10 +70,10 @@ class SettingsTest {
         LiveValue<Integer> pace = setting.live(client, 7);
         assertThat(pace.get()).isEqualTo(7);
         setting.set(client, 8).block(SOON);
-        await().atMost(SOON).until(() -> pace.get() == 8);
+        await().until(() -> pace.get() == 8);
         client.raw().delete("/live/pace").block(SOON);
         setting.set(client, 9).block(SOON);
-        await().atMost(SOON).until(() -> pace.get() == 9);
+        await().until(() -> pace.get() == 9);
         pace.close();
         setting.set(client, 10).block(SOON);
 
@@ -97,7 +95,7 @@ class SettingsTest {
         for (int i = 0; i < values.size(); i++) {
             client.raw().set("/mended/requests", bytes(values.get(i))).block(SOON);
             int changes = i + 1;
-            await().atMost(SOON).until(() -> told.equals(expected.subList(0, changes)));
+            await().until(() -> told.equals(expected.subList(0, changes)));
         }
         following.dispose();
     }
@@ -114,13 +112,13 @@ class SettingsTest {
         List<Application> seen = new CopyOnWriteArrayList<>();
         Disposable following =
                 Setting.of("/app", Application.class).treeValues(client).subscribe(seen::add);
-        await().atMost(SOON).until(() -> seen.size() == 1);
+        await().until(() -> seen.size() == 1);
         client.multi()
                 .set("/app/db/host", bytes("10.0.0.2"), -1)
                 .set("/app/db/port", bytes("5433"), -1)
                 .run()
                 .block(SOON);
-        await().atMost(SOON).until(() -> seen.size() == 2);
+        await().until(() -> seen.size() == 2);
 
         assertThat(seen)
                 .containsExactly(

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,13 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-@Timeout(120)
 @Tag("slow")
 class TasksTest {
     @RegisterExtension
@@ -124,7 +122,7 @@ class TasksTest {
                     return client.admin().setQuota("/runs/limited", full).thenReturn("x".repeat(task.input()));
                 })
                 .subscribe();
-        await().atMost(SOON).until(() -> tries.get() == 1);
+        await().until(() -> tries.get() == 1);
         Mono.delay(Duration.ofSeconds(1))
                 .then(client.admin().deleteQuota("/runs/limited"))
                 .block(SOON);
@@ -146,7 +144,7 @@ class TasksTest {
                 .cache();
         Disposable worker = working.subscribe();
         tasks.submit(client, List.of(0)).block(SOON);
-        await().atMost(SOON).until(() -> begun.get() == 1);
+        await().until(() -> begun.get() == 1);
         tasks.delete(client).block(SOON);
         tasks.submit(client, List.of(4, 5)).block(SOON);
         assertThat(tasks.results(client).collectList().block(SOON)).containsExactly(4, 5);

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.Disposable;
@@ -44,7 +43,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** No recipe lets another client start while the first one's work is still stopping. */
-@Timeout(120)
 class WorkTest {
     private static final Simulation ONCE = Simulation.peers(1).seed(1);
     private static final AtomicInteger PATHS = new AtomicInteger();
@@ -105,7 +103,7 @@ class WorkTest {
     void releaseWaitsUntilBlockingWorkHasReturned(Recipe recipe) {
         String path = "/blocking" + PATHS.incrementAndGet();
         Semaphore cleanup = new Semaphore(0);
-        Disposable first = recipe.run(SCENE.lastingClient(SOON), path, Work.blocking(() -> {
+        Disposable first = recipe.run(SCENE.lastingClient(Duration.ofMinutes(1)), path, Work.blocking(() -> {
                     try {
                         events.add("first");
                         new CountDownLatch(1).await();
@@ -116,15 +114,15 @@ class WorkTest {
                     }
                 }))
                 .subscribe();
-        await().atMost(SOON).until(() -> events.contains("first"));
-        Disposable second =
-                recipe.run(SCENE.lastingClient(SOON), path, endless("second")).subscribe();
+        await().until(() -> events.contains("first"));
+        Disposable second = recipe.run(SCENE.lastingClient(Duration.ofMinutes(1)), path, endless("second"))
+                .subscribe();
 
         first.dispose();
-        await().atMost(SOON).during(Duration.ofMillis(200)).until(cleanup::hasQueuedThreads);
+        await().during(Duration.ofMillis(200)).until(cleanup::hasQueuedThreads);
         cleanup.release();
 
-        await().atMost(SOON).until(() -> events.size() == 3);
+        await().until(() -> events.size() == 3);
         second.dispose();
         assertThat(events).containsExactly("first", "cleaned", "second");
     }
@@ -209,7 +207,7 @@ class WorkTest {
 
     @Test
     void blockingWorkThatWaitsForItsOwnLockFailsOrReenters() {
-        FluxkeeperClient client = SCENE.lastingClient(SOON);
+        FluxkeeperClient client = SCENE.lastingClient(Duration.ofMinutes(1));
         LockSpec spec = LockSpec.exclusive("/own");
         Function<LockSpec, Flux<Boolean>> nested = inner -> DistributedLock.of(spec)
                 .using(
@@ -224,7 +222,7 @@ class WorkTest {
 
     @Test
     void aFatalErrorOnAnotherThreadFailsTheWork() {
-        FluxkeeperClient client = SCENE.lastingClient(SOON);
+        FluxkeeperClient client = SCENE.lastingClient(Duration.ofMinutes(1));
         Function<Object, Object> crash = value -> {
             throw new ExceptionInInitializerError("broken");
         };
@@ -241,7 +239,7 @@ class WorkTest {
 
     @Test
     void blockingWorkReentersFromItsOwnCallbacks() {
-        FluxkeeperClient client = SCENE.lastingClient(SOON);
+        FluxkeeperClient client = SCENE.lastingClient(Duration.ofMinutes(1));
         DistributedLock lock =
                 DistributedLock.of(LockSpec.exclusive("/callbacks").reentrant());
         Function<Integer, CompletableFuture<Integer>> nested =

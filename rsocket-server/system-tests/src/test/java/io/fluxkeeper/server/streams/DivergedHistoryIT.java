@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.streams;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +29,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,12 +38,10 @@ import org.junit.jupiter.params.provider.CsvSource;
  * caches open. None may silently keep stale state: each must converge on the current state, or fail with an error that
  * explains what happened.
  */
-@Timeout(120)
 @Tag("slow")
 class DivergedHistoryIT {
     private static final int OF_EACH_KIND = 25;
     private static final int LOST = 26;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -60,7 +58,7 @@ class DivergedHistoryIT {
 
     @AfterEach
     void stopAll() {
-        clients.forEach(client -> client.close().block(PATIENCE));
+        clients.forEach(client -> client.close().block(SOON));
         stop();
         TestPorts.giveBack(ports);
     }
@@ -70,13 +68,13 @@ class DivergedHistoryIT {
                 .client("127.0.0.1", ports.get(0))
                 .dataDirectory(directory.resolve("data"))
                 .start()
-                .block(PATIENCE);
-        server.ready().block(PATIENCE);
+                .block(SOON);
+        server.ready().block(SOON);
     }
 
     private void stop() {
         if (server != null) {
-            server.stop().block(PATIENCE);
+            server.stop().block(SOON);
             server = null;
         }
     }
@@ -118,20 +116,20 @@ class DivergedHistoryIT {
 
     /** Uses a new client, which has seen only the service's current history. */
     private String write(String prefix, int count) {
-        FluxkeeperClient writer = builder().connect().block(PATIENCE);
+        FluxkeeperClient writer = builder().connect().block(SOON);
         writer.raw()
                 .create("/a", null)
                 .onErrorComplete(NodeExistsException.class::isInstance)
-                .block(PATIENCE);
+                .block(SOON);
         String last = "";
         for (int i = 0; i < count; i++) {
             last = writer.raw()
                     .create("/a/" + prefix + i, null)
-                    .block(PATIENCE)
+                    .block(SOON)
                     .zxid()
                     .toString();
         }
-        writer.close().block(PATIENCE);
+        writer.close().block(SOON);
         return last;
     }
 
@@ -144,11 +142,11 @@ class DivergedHistoryIT {
     }
 
     private Map<String, String> trueState() {
-        FluxkeeperClient reader = builder().connect().block(PATIENCE);
+        FluxkeeperClient reader = builder().connect().block(SOON);
         ZnodeCache fresh = reader.cache(ObserveSpec.subtree("/a").includingData());
-        fresh.ready().block(PATIENCE);
+        fresh.ready().block(SOON);
         Map<String, String> state = stateOf(fresh);
-        reader.close().block(PATIENCE);
+        reader.close().block(SOON);
         return state;
     }
 
@@ -157,14 +155,14 @@ class DivergedHistoryIT {
     void noStreamSilentlyResumesOnADivergedHistory(boolean emptied, int changesSince) throws IOException {
         start();
         write("kept", 5);
-        FluxkeeperClient early = builder().connect().block(PATIENCE);
+        FluxkeeperClient early = builder().connect().block(SOON);
         stop();
         copy(directory.resolve("data"), directory.resolve("copy"));
         start();
         watchAndObserve(early); // its session is in the copy
-        watchAndObserve(builder().withoutSession().connect().block(PATIENCE));
+        watchAndObserve(builder().withoutSession().connect().block(SOON));
         for (ZnodeCache cache : caches) {
-            cache.ready().block(PATIENCE);
+            cache.ready().block(SOON);
         }
         String lost = write("lost", LOST);
         awaitAll(
@@ -192,7 +190,7 @@ class DivergedHistoryIT {
                 .as("those of a session that is not there any more")
                 .isEqualTo(emptied ? OF_EACH_KIND : 0);
         if (!emptied) {
-            early.raw().set("/a", null).block(PATIENCE); // its cxids continue from the restored session
+            early.raw().set("/a", null).block(SOON); // its cxids continue from the restored session
         }
     }
 
@@ -203,6 +201,6 @@ class DivergedHistoryIT {
     }
 
     private void awaitAll(String what, Supplier<Boolean> condition) {
-        await(what).atMost(PATIENCE).until(condition::get);
+        await(what).until(condition::get);
     }
 }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.streams;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
@@ -41,7 +43,7 @@ final class TreeWriter {
                 .addresses(addresses)
                 .requestTimeout(Duration.ofMinutes(2))
                 .connect()
-                .block(Duration.ofMinutes(1));
+                .block(SOON);
     }
 
     /** Makes the given number of writes, pipelined and in order. Completes with the last reply. */
@@ -65,7 +67,7 @@ final class TreeWriter {
     }
 
     void close() {
-        client.close().block(Duration.ofMinutes(1));
+        client.close().block(SOON);
     }
 
     /** The write is chosen on subscription, which is also when it gets its cxid. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.connection.StreamErrors;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
@@ -33,7 +34,7 @@ import reactor.core.publisher.Mono;
 
 /** ZooKeeper's files and {@link FakeZooKeeper} ports, with peers that stand by in this JVM. The last server leads. */
 final class FakeSite implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PATIENCE = Waits.SOON;
     static final long ZXID = 0x1_0000_0010L;
 
     final List<Integer> ids;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.takeover;
 
-import static io.fluxkeeper.server.takeover.FakeSite.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.takeover.FakeSite.ZXID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,14 +35,12 @@ import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.txn.CreateTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What "ready" says about the running ensemble, and what follows it. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReadinessTest {
     private static final String READY = "ready to take over";
 
@@ -77,7 +75,7 @@ class ReadinessTest {
             site.write(3, 0x5_0000_0001L, new DataTree(), Map.of());
             site.awaitStatus("not ready: servers [3]", "stopping servers [1, 2] still starts the take-over");
             site.stopServers();
-            peers.forEach(peer -> assertThat(peer).succeedsWithin(PATIENCE));
+            peers.forEach(peer -> assertThat(peer).succeedsWithin(SOON));
             assertThat(site.fence(2).stage()).isEqualTo(Stage.SOURCE);
             assertThat(site.fence(3).stage()).isEqualTo(Stage.FENCED);
         }
@@ -111,7 +109,7 @@ class ReadinessTest {
             List<Future<ServerConfig>> peers = site.standBy();
             site.awaitStatus(READY, "not checked: [quorum");
             site.stopServers();
-            assertThat(peers.get(0)).succeedsWithin(PATIENCE);
+            assertThat(peers.get(0)).succeedsWithin(SOON);
         }
     }
 
@@ -224,7 +222,7 @@ class ReadinessTest {
                     assertThat(client.exists("/secret", event -> changed.countDown()))
                             .isNotNull();
                     client.setData("/secret", null, -1);
-                    assertThat(changed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    assertThat(changed.await(SOON.toSeconds(), TimeUnit.SECONDS))
                             .isTrue();
                 } else {
                     assertThatThrownBy(() -> client.exists("/secret", false))
@@ -242,7 +240,7 @@ class ReadinessTest {
         try (FakeSite site = new FakeSite(directory, 3)) {
             Files.move(site.dataDir(1), directory.resolve("elsewhere"));
             assertThat(site.standBy(1, site.takeOver(1)))
-                    .failsWithin(PATIENCE)
+                    .failsWithin(SOON)
                     .withThrowableThat()
                     .withMessageContaining(site.dataDir(1) + " has no myid");
         }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.takeover;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,12 +39,10 @@ import org.apache.zookeeper.server.persistence.FileSnap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
 /** Races between a take-over and ZooKeeper's server, which a socket and a few files stand in for. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakeOverTest {
     private final List<Integer> ports = TestPorts.take(2);
     private final ConfigText text = new ConfigText();
@@ -192,7 +191,7 @@ class TakeOverTest {
                 server.zxid = 1;
                 awaitQuestions(server, 1);
             }
-            assertThat(installed).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(installed).succeedsWithin(SOON);
             serve(installed.get()).block();
         } finally {
             thread.shutdownNow();
@@ -201,7 +200,7 @@ class TakeOverTest {
 
     private static void awaitQuestions(FakeZooKeeper server, int count) {
         int before = server.asked.get();
-        await().atMost(FakeSite.PATIENCE).until(() -> server.asked.get() >= before + count);
+        await().until(() -> server.asked.get() >= before + count);
     }
 
     @Test
@@ -209,7 +208,7 @@ class TakeOverTest {
         Report own = Report.vote(new PeerId(1), 0, 0, ServingQuorum.NONE).in(Phase.STOPPED);
         try (ReportExchange first = exchangeOf(1);
                 ReportExchange busy = exchangeOf(2)) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> {
+            await().until(() -> {
                 busy.publish(Report.of(new PeerId(2), Phase.STOPPED));
                 return first.publish(own).next() == Agreement.Step.FENCE;
             });

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.tls;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.server.config.HostPort;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -16,7 +18,6 @@ import javax.net.ssl.SSLSocket;
 
 /** Opens TLS connections to any port of a peer, regardless of the application protocol. */
 public final class TlsTestClient {
-    private static final int ANSWER_MILLIS_MAX = 30_000;
 
     private final SSLContext context;
 
@@ -43,7 +44,7 @@ public final class TlsTestClient {
         try (Socket plain = new ReadToItsEnd(port);
                 SSLSocket socket =
                         (SSLSocket) context.getSocketFactory().createSocket(plain, port.host(), port.port(), false)) {
-            socket.setSoTimeout(ANSWER_MILLIS_MAX);
+            socket.setSoTimeout((int) SOON.toMillis());
             socket.setEnabledProtocols(new String[] {version});
             socket.getOutputStream().write(request);
             return socket.getInputStream().read() >= 0;

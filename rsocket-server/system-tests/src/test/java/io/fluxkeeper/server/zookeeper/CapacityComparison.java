@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * load grows until the server refuses it, fails, or spends half of its time collecting. Run by {@code .ci/long
  * capacity}; {@code -Dcapacity.rows=REGEX} picks rows.
  */
-@Timeout(value = 2, unit = TimeUnit.HOURS)
 class CapacityComparison {
     private static final Pattern ROWS = Pattern.compile(System.getProperty("capacity.rows", ""));
 
@@ -127,8 +125,7 @@ class CapacityComparison {
         }
 
         String fill(Load load) throws IOException {
-            RawZooKeeper first =
-                    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(this::connect, client -> true);
+            RawZooKeeper first = await().atMost(SOON).ignoreExceptions().until(this::connect, client -> true);
             if (load == Load.SHARED_WATCHES) {
                 createZnodes(first);
             }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,7 +9,6 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
-import java.time.Duration;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,20 +63,18 @@ class ConfigZnodeTest {
 
     @Test
     void clientsAreToldTheAdvertisedAddress() throws Exception {
-        Duration soon = Duration.ofSeconds(30);
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")
                 .set(ConfigKey.ZOOKEEPER_ADVERTISED, "127.0.0.1:12181")
                 .start()
-                .block(soon);
+                .block(SOON);
         try (ZooKeeper client =
                 new ZooKeeper(server.zooKeeperAddress().orElseThrow().toString(), 10_000, event -> {})) {
-            await().atMost(soon)
-                    .ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class) // during startup
+            await().ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class) // during startup
                     .untilAsserted(() -> assertThat(new String(client.getConfig(false, null), UTF_8))
                             .contains("participant;127.0.0.1:12181\n"));
         } finally {
-            server.stop().block(soon);
+            server.stop().block(SOON);
         }
     }
 

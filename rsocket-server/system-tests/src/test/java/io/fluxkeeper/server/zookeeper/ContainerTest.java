@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -7,7 +8,6 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests container znodes with ZooKeeper's client on a real peer. */
 class ContainerTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
     @Test

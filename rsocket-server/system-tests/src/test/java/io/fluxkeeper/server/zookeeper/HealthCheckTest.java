@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -19,12 +19,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the output that health checks, status pages and dashboards rely on. */
 @Tag("slow")
 class HealthCheckTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     /** The pattern with which the Go client parses the response to {@code srvr}. */
     private static final Pattern SERVER = Pattern.compile(
@@ -57,19 +56,32 @@ class HealthCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "wchs", "dirs", "ruok\n", "kill"
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ruok | imok",
+                "'ruok\n' | imok",
+                "isro | rw",
+                "srvr | Zookeeper version: [^\\n]+\\nLatency .+\\nNode count: \\d+\\n",
+                "stat | Zookeeper version: [^\\n]+\\nClients:\\n.+\\nNode count: \\d+\\n",
+                "mntr | (zk_\\w+\\t[^\\n]+\\n)+",
+                "conf | clientPort=\\d+\\n.+\\nserverId=1\\n",
+                "cons | ( /127.0.0.1:[^\\n]+\\n)*\\n",
+                "envi | Environment:\\nzookeeper.version=[^\\n]+\\n",
+                "wchs | \\d+ connections watching \\d+ paths\\nTotal watches:\\d+\\n",
+                "dirs | datadir_size: \\d+\\nlogdir_size: \\d+\\n",
+                "kill | kill is not executed because it is not one of [^\\n]*ruok[^\\n]*\\n"
             })
-    void fourLetterWordIsAnsweredAfterAHalfClose(String word) throws IOException {
+    void fourLetterWordIsAnsweredInFullAfterAHalfClose(String word, String answer) throws IOException {
         for (int i = 0; i < 20; i++) {
-            assertThat(RawZooKeeper.word(address, word, true)).isNotEmpty();
+            assertThat(RawZooKeeper.word(address, word, true)).matches(Pattern.compile(answer, Pattern.DOTALL));
         }
     }
 
     @Test
     void allRequestsAreAnsweredAfterAHalfClose() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
-            client.connect(2 * RawZooKeeper.TIMEOUT_MILLIS);
+            client.connect(RawZooKeeper.SESSION_MILLIS);
             int requests = 3 * ZooKeeperConnection.REQUESTS_MAX; // so that some stay unread
             for (int xid = 1; xid <= requests; xid++) {
                 if (xid % 1_000 == 0) {
@@ -128,7 +140,7 @@ class HealthCheckTest {
     @Test
     void anUnknownRequestIsAnsweredAndEndsTheConnection() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
-            client.connect(2 * RawZooKeeper.TIMEOUT_MILLIS); // so that the session does not expire
+            client.connect(RawZooKeeper.SESSION_MILLIS);
             client.send(out -> {
                 out.writeInt(7);
                 out.writeInt(999);

@@ -9,7 +9,6 @@ import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -39,9 +38,7 @@ class ManyClientsTest {
                 .arguments("--client", "127.0.0.1:" + ports.get(1), "--admin", "127.0.0.1:" + ports.get(2))
                 .outputTo(directory.resolve("peer.log"))
                 .start();
-        await().atMost(Duration.ofMinutes(1))
-                .ignoreExceptions()
-                .untilAsserted(() -> connect().close());
+        await().ignoreExceptions().untilAsserted(() -> connect().close());
     }
 
     @AfterAll
@@ -64,7 +61,6 @@ class ManyClientsTest {
         List<Callable<Integer>> writes = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
             RawZooKeeper client = connect();
-            client.socket.setSoTimeout(SESSION_MILLIS);
             writes.add(() -> {
                 try (client) {
                     together.await();

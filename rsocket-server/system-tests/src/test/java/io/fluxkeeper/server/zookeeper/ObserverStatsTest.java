@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ObserverStatsTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     @Test
     void observerDoesNotHideADeadVoter() throws Exception {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
@@ -35,13 +33,12 @@ class ObserverStatsTest {
             demote(ensemble, observer);
             awaitLeaderStats(ensemble, "zk_quorum_size\t3", "zk_synced_followers\t2", "zk_synced_observers\t1");
             ensemble.restart(observer).block(SOON); // updates /zookeeper/config at once
-            await().atMost(SOON).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(word(ensemble, observer, "srvr")).contains("Mode: observer");
                 assertThat(word(ensemble, observer, "mntr")).contains("zk_server_state\tobserver", "zk_quorum_size\t3");
             });
             try (ZooKeeper client = new ZooKeeper(address(ensemble, observer), 20_000, event -> {})) {
-                await().atMost(SOON)
-                        .ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class)
+                await().ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class)
                         .untilAsserted(() -> assertThat(client.getConfig(false, null))
                                 .asString(StandardCharsets.UTF_8)
                                 .containsPattern("server.4=.*:observer;")
@@ -69,8 +66,7 @@ class ObserverStatsTest {
                 .connect()
                 .block(SOON);
         try {
-            await().atMost(SOON)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(
                             () -> { // a new ensemble first raises its semantics version
                                 String address = client.admin()
@@ -91,8 +87,7 @@ class ObserverStatsTest {
     }
 
     private static void awaitLeaderStats(EmbeddedEnsemble ensemble, String... lines) {
-        await().atMost(SOON)
-                .ignoreException(NoSuchElementException.class)
+        await().ignoreException(NoSuchElementException.class)
                 .untilAsserted(() -> assertThat(word(ensemble, ensemble.leader().orElseThrow(), "mntr"))
                         .contains(lines));
     }

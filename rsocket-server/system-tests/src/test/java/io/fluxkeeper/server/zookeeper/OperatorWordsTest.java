@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** The four-letter words that list sessions and watches, or reset statistics. */
 class OperatorWordsTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     private FluxkeeperServer server;
     private ZooKeeper client;

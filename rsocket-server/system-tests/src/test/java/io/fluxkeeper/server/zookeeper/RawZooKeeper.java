@@ -1,15 +1,22 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** A low-level ZooKeeper protocol client that gives a test full control over sending and receiving. */
 public final class RawZooKeeper implements AutoCloseable {
-    static final int TIMEOUT_MILLIS = 20_000;
+    static final int SESSION_MILLIS = 40_000;
+
+    /** Shorter than the session, whose expiry would also close the connection. */
+    private static final Duration PROMISED_CLOSE = Duration.ofMillis(SESSION_MILLIS / 2);
+
     private static final int CONNECT_REPLY_BYTES = 37;
 
     /** The header of a response. */
@@ -26,7 +33,7 @@ public final class RawZooKeeper implements AutoCloseable {
     public RawZooKeeper(String address) throws IOException {
         String[] hostAndPort = address.split(":");
         socket = new Socket(hostAndPort[0], Integer.parseInt(hostAndPort[1]));
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout((int) SOON.toMillis());
         in = new DataInputStream(socket.getInputStream());
     }
 
@@ -139,6 +146,7 @@ public final class RawZooKeeper implements AutoCloseable {
 
     /** Whether the connection is closed and no data remains. */
     boolean isOver() throws IOException {
+        socket.setSoTimeout((int) PROMISED_CLOSE.toMillis());
         return in.read() < 0;
     }
 

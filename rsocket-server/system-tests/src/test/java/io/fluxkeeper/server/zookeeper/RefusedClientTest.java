@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that clients that are denied a session, or the session they ask for, fail or reconnect as with ZooKeeper. */
 class RefusedClientTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     private final BlockingQueue<KeeperState> states = new LinkedTransferQueue<>();
     private FluxkeeperServer server;
@@ -58,8 +57,7 @@ class RefusedClientTest {
                 .connect()
                 .block(SOON);
         // This client's session counts too. The setting needs a semantics version that is raised soon after bootstrap.
-        await().atMost(SOON)
-                .ignoreExceptionsInstanceOf(BadRequestException.class)
+        await().ignoreExceptionsInstanceOf(BadRequestException.class)
                 .until(() -> operator.admin()
                         .changeSettings(Map.of("sessionsMax", 2L))
                         .thenReturn(true)

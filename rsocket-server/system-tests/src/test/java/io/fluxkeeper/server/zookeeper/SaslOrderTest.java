@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.FluxkeeperServer;
@@ -7,7 +8,6 @@ import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests SASL tokens that are pipelined with other requests. */
 class SaslOrderTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final int AUTHENTICATION_XID = -4;
     private static final int AUTH_FAILED = -115;
 
@@ -51,7 +50,7 @@ class SaslOrderTest {
     @Test
     void saslTokenIsAnsweredInRequestOrder() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
-            client.connect(RawZooKeeper.TIMEOUT_MILLIS);
+            client.connect(RawZooKeeper.SESSION_MILLIS);
             client.setData(1, "/", "changed"); // this write waits for the disk
             token(client, 2, "");
             client.getData(3, "/");
@@ -67,7 +66,7 @@ class SaslOrderTest {
     @Test
     void requestsAfterAnInvalidTokenAreNotAnswered() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
-            client.connect(RawZooKeeper.TIMEOUT_MILLIS);
+            client.connect(RawZooKeeper.SESSION_MILLIS);
             token(client, 1, "");
             token(client, 2, "username=\"anna\"");
             client.getData(3, "/");

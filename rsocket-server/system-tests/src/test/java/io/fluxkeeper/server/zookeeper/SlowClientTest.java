@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -22,7 +22,6 @@ import reactor.core.publisher.Flux;
 /** Tests back-pressure: responses are produced only as fast as a slow client reads them. */
 @Tag("slow")
 class SlowClientTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int VALUE_BYTES = 1_000_000;
     private static final int READS = 300;
     private static final Pattern READ_AND_ANSWERED = Pattern.compile("queued=(\\d+),recved=(\\d+),sent=(\\d+)");
@@ -59,7 +58,7 @@ class SlowClientTest {
                 client.getData(xid, "/large");
             }
             client.ping();
-            await().atMost(SOON).until(() -> counts()[1] == READS + 2);
+            await().until(() -> counts()[1] == READS + 2);
             assertThat(counts()[2]).as("answers made, while nothing is taken").isLessThan(30);
 
             List<Integer> answered = new ArrayList<>();

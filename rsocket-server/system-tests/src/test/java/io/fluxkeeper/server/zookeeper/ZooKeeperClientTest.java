@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests ZooKeeper's own client against a single peer. */
 class ZooKeeperClientTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final List<org.apache.zookeeper.data.ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
     @TempDir
@@ -260,7 +259,7 @@ class ZooKeeperClientTest {
                         .equals("/brief"));
         String kept =
                 client.create("/kept-", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL, new Stat(), 3_600_000);
-        await().atMost(SOON).until(() -> client.exists("/brief", false) == null);
+        await().until(() -> client.exists("/brief", false) == null);
         assertThat(client.exists(kept, false).getEphemeralOwner()).isZero();
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 /** Tests ZooKeeper's own client when the leader that it is connected to dies. */
 @Tag("slow")
 class ZooKeeperFailOverTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
     void sessionEphemeralsAndWatchesSurviveFailover() throws Exception {
@@ -42,7 +41,7 @@ class ZooKeeperFailOverTest {
         ZooKeeper client =
                 new ZooKeeper(addresses(ensemble, List.of(leader)), 20_000, event -> states.add(event.getState()));
         try {
-            await().atMost(SOON).until(() -> states.contains(Watcher.Event.KeeperState.SyncConnected));
+            await().until(() -> states.contains(Watcher.Event.KeeperState.SyncConnected));
             long session = client.getSessionId();
             client.create("/e", bytes("mine"), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             client.create("/w", bytes("0"), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -51,9 +50,8 @@ class ZooKeeperFailOverTest {
             client.exists("/later", note);
 
             String atLeader = addresses(ensemble, List.of(leader));
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(RawZooKeeper.word(atLeader, "mntr", false))
-                            .contains("zk_server_state\tleader\n", "zk_synced_followers\t2\n"));
+            await().untilAsserted(() -> assertThat(RawZooKeeper.word(atLeader, "mntr", false))
+                    .contains("zk_server_state\tleader\n", "zk_synced_followers\t2\n"));
             assertThat(RawZooKeeper.word(addresses(ensemble, others).split(",")[0], "mntr", false))
                     .as("a session that is attached elsewhere")
                     .contains("zk_server_state\tfollower\n", "zk_global_sessions\t1\n")
@@ -66,8 +64,7 @@ class ZooKeeperFailOverTest {
                 retrying(() -> other.exists("/later", false) != null
                         ? null
                         : other.create("/later", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
-                await().atMost(SOON)
-                        .untilAsserted(() -> assertThat(events).contains("NodeDataChanged /w", "NodeCreated /later"));
+                await().untilAsserted(() -> assertThat(events).contains("NodeDataChanged /w", "NodeCreated /later"));
                 assertThat(retrying(() -> other.exists("/e", false)).getEphemeralOwner())
                         .isEqualTo(session);
             }

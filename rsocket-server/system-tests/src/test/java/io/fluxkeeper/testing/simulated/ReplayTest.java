@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a seed determines the time of every event in a run. {@code -Dreplay.seeds=N} runs more seeds. */
@@ -23,7 +22,6 @@ class ReplayTest {
 
     /** Another JVM has other hash codes, and iterates over {@code Set.of} in another order. */
     @Test
-    @Timeout(600)
     void aSeedGivesTheSameRunOnOtherThreadsAndInAnotherJvm(@TempDir Path directory) throws Exception {
         Path runs = directory.resolve("runs");
         try (ChildProcess other = Launcher.java("-XX:TieredStopAtLevel=1", "-Dreplay.seeds=" + SEEDS)

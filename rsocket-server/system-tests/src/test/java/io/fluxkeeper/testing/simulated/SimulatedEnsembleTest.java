@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -139,7 +138,6 @@ class SimulatedEnsembleTest {
     }
 
     @Test
-    @Timeout(300)
     void aProcessCatchesUpAfterAnHourOfSilence() {
         THREE.seeds(1).run(ensemble -> {
             List<Long> seen = new ArrayList<>();

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
@@ -22,7 +21,6 @@ class SimulatedRecipesTest {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.testing.simulated.RecipeScenarios#all")
-    @Timeout(1_200)
     void recipeKeepsItsGuaranteesUnderBothAlgorithms(Simulation.Scenario scenario) {
         int half = (SEEDS + 1) / 2;
         Simulation.peers(3).seeds(half).run(scenario);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.applications;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -22,27 +23,24 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each application survives the loss of the leader. */
 @Tag("slow")
 class ApplicationsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private final HttpClient http = HttpClient.newHttpClient();
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "netty-4.1"})
-    @Timeout(120)
     void applicationWorksWithOnlyTheClientDependency(String name) throws Exception {
         try (LocalEnsemble ensemble = LocalEnsemble.start("fluxkeeper-" + name, 3, List.of("-Xmx256m"), List.of())) {
             int leader = leaderOf(ensemble);
             try (RunningApplication application = RunningApplication.start(name, ensemble.addresses())) {
-                application.await("saw hello 5"::equals, PATIENCE);
+                application.await("saw hello 5"::equals, SOON);
                 ensemble.peer(leader).kill();
-                application.await("done"::equals, PATIENCE);
+                application.await("done"::equals, SOON);
 
                 assertThat(application.lines()).contains("read hello");
                 assertThat(application.lines().stream().filter(line -> line.startsWith("saw ")))
@@ -52,11 +50,10 @@ class ApplicationsIT {
     }
 
     @Test
-    @Timeout(120)
     void clientAndEmbeddedEnsembleWorkWithSpringBootsDependencyVersions() throws Exception {
         try (RunningApplication application =
                 RunningApplication.start("spring-boot", List.of("--server.port=0", "--server.address=127.0.0.1"))) {
-            String started = application.await(line -> line.contains("Netty started on port "), PATIENCE);
+            String started = application.await(line -> line.contains("Netty started on port "), SOON);
             URI service = URI.create("http://127.0.0.1:" + started.replaceAll(".*on port (\\d+).*", "$1"));
             BlockingQueue<String> changes = new LinkedTransferQueue<>();
             CompletableFuture<?> watching = http.sendAsync(
@@ -66,7 +63,7 @@ class ApplicationsIT {
                     .thenAccept(answer -> answer.body()
                             .filter(line -> line.startsWith("data:"))
                             .forEach(changes::add));
-            assertThat(changes.poll(20, TimeUnit.SECONDS)).isEqualTo("data:");
+            assertThat(changes.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo("data:");
 
             for (int i = 1; i <= 10; i++) {
                 if (i == 6) {
@@ -77,7 +74,7 @@ class ApplicationsIT {
 
             assertThat(ask(service, "GET", "/greeting", "")).isEqualTo("hello 10");
             for (String expected : saw("data:hello ", 10)) {
-                assertThat(changes.poll(20, TimeUnit.SECONDS)).isEqualTo(expected);
+                assertThat(changes.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(expected);
             }
             assertThat(watching).isNotDone();
         }
@@ -107,7 +104,7 @@ class ApplicationsIT {
         HttpRequest request = HttpRequest.newBuilder(service.resolve(path))
                 .method(method, BodyPublishers.ofString(body))
                 .header("Content-Type", "text/plain")
-                .timeout(PATIENCE)
+                .timeout(SOON)
                 .build();
         return http.send(request, BodyHandlers.ofString()).body();
     }
@@ -121,7 +118,7 @@ class ApplicationsIT {
                 .filter(status -> status.role().equals("LEADING"))
                 .next()
                 .repeatWhenEmpty(Integer.MAX_VALUE, asked -> asked.delayElements(Duration.ofMillis(100)))
-                .block(PATIENCE)
+                .block(SOON)
                 .peer()
                 .value();
     }

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.concurrent.TimeUnit;
 
 /** Builds the applications named {@code gradle-*}, with the Gradle on the PATH. */
 final class GradleBuild {
-    private static final int MINUTES_MAX = 10;
     private static final File LOG = new File("target/gradle.log");
 
     private static boolean built;
@@ -33,7 +31,7 @@ final class GradleBuild {
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process gradle = command.redirectErrorStream(true).redirectOutput(LOG).start();
         try {
-            built = gradle.waitFor(MINUTES_MAX, TimeUnit.MINUTES) && gradle.exitValue() == 0;
+            built = gradle.waitFor() == 0;
         } finally {
             gradle.destroyForcibly();
         }

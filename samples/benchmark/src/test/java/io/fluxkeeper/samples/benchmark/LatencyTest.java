@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -134,7 +135,7 @@ class LatencyTest {
         try (ServerSocket listener = new ServerSocket(0, 1, loopback);
                 DelayProxies proxies = new DelayProxies(PAUSE);
                 Socket client = new Socket(loopback, proxies.to(listener.getLocalPort()))) {
-            client.setSoTimeout(30_000);
+            client.setSoTimeout((int) SOON.toMillis());
             long began = System.nanoTime();
             client.getOutputStream().write(7);
             try (Socket server = listener.accept()) {

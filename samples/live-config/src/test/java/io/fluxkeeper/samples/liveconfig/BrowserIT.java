@@ -10,11 +10,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drives the page in headless Chromium, as a user would. */
-@Timeout(90)
 @Tag("slow")
 class BrowserIT {
     private static final String GREETING = "#entries li:nth-child(1) ";

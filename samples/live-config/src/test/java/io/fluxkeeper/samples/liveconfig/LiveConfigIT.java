@@ -1,6 +1,6 @@
 package io.fluxkeeper.samples.liveconfig;
 
-import static io.fluxkeeper.samples.liveconfig.RunningSample.PATIENCE;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.samples.liveconfig.RunningSample.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,12 +24,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
 /** Tests the events that a page receives, by reading them over HTTP. */
-@Timeout(90)
 @Tag("slow")
 class LiveConfigIT {
     private static final int CHANGES = 40;
@@ -152,12 +150,12 @@ class LiveConfigIT {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(peers.findValuesAsText("address").toArray(String[]::new))
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         byte[] value = "x".repeat(State.VALUE_MAX).getBytes(StandardCharsets.UTF_8);
         Flux.range(0, 30)
                 .concatMap(i -> client.at(Settings.PATH + "/large-" + i).create(value))
                 .then(client.close())
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     @Test
@@ -176,7 +174,7 @@ class LiveConfigIT {
                 browser.close();
             }
         }
-        await().atMost(PATIENCE).until(() -> lines(browser()).readLine().contains("200"));
+        await().until(() -> lines(browser()).readLine().contains("200"));
     }
 
     /** Opens a socket that requests the event stream and reads only when the test does. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.quickstart;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +24,6 @@ class QuickstartIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    @Timeout(90)
     void quickstartRunsAsDocumentedAndCleansUp(String consensus) throws Exception {
         Path output = temporary.resolve("output");
         Path directories = Files.createDirectory(temporary.resolve("tmp"));
@@ -38,7 +37,7 @@ class QuickstartIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(quickstart.waitFor(75, TimeUnit.SECONDS))
+            assertThat(quickstart.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
                     .as("ends by itself")
                     .isTrue();
             String printed = Files.readString(output);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.wordcount;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the packaged jar as the sample's README describes. {@code -Dword-count.rounds=10} repeats the run. */
@@ -19,7 +19,6 @@ class WordCountIT {
     private Path temporary;
 
     @Test
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void countsAreExactWhicheverProcessIsKilled() throws Exception {
         for (int seed = 1; seed <= ROUNDS; seed++) {
             Path output = temporary.resolve("output-" + seed);
@@ -34,7 +33,7 @@ class WordCountIT {
                     .redirectOutput(output.toFile())
                     .start();
             try {
-                assertThat(process.waitFor(5, TimeUnit.MINUTES))
+                assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
                         .as("ends by itself")
                         .isTrue();
             } finally {

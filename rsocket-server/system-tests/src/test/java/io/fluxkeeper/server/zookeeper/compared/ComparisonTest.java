@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -74,7 +75,7 @@ class ComparisonTest {
                 .dataDirectory(directory.resolve("ours"))
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")
                 .start()
-                .timeout(ScenarioContext.SOON)
+                .timeout(SOON)
                 .toFuture();
         real = new RealZooKeeper(directory, 0, "zookeeper.extendedTypesEnabled=true");
         ours = starting.join();
@@ -87,15 +88,15 @@ class ComparisonTest {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ours.clientAddress().toString())
                 .connect()
-                .block(ScenarioContext.SOON);
-        client.admin().changeSettings(settings).block(ScenarioContext.SOON);
-        client.close().block(ScenarioContext.SOON);
+                .block(SOON);
+        client.admin().changeSettings(settings).block(SOON);
+        client.close().block(SOON);
     }
 
     @AfterAll
     static void stop() {
         real.close();
-        ours.stop().block(ScenarioContext.SOON);
+        ours.stop().block(SOON);
     }
 
     static Stream<Scenario> scenarios() {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.FluxkeeperServer;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,7 +37,6 @@ class EdgeComparisonTest {
     private static FluxkeeperServer ours;
 
     @BeforeAll
-    @Timeout(300) // both servers load a large tree
     static void start() throws Exception {
         File files = directory.resolve("data").toFile();
         FileTxnSnapLog snapshots = new FileTxnSnapLog(files, files);
@@ -56,7 +55,7 @@ class EdgeComparisonTest {
                 .dataDirectory(data)
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")
                 .start()
-                .block(ScenarioContext.SOON);
+                .block(SOON);
         real = new RealZooKeeper(
                 directory,
                 0,
@@ -68,7 +67,7 @@ class EdgeComparisonTest {
     @AfterAll
     static void stop() {
         real.close();
-        ours.stop().block(ScenarioContext.SOON);
+        ours.stop().block(SOON);
     }
 
     static List<Scenario> scenarios() {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.awaitility.Awaitility.await;
 
 import java.util.HashSet;
@@ -93,7 +94,7 @@ final class EdgeScenarios {
         for (int round = 0; round < 2; round++) { // the second round starts after the first has finished
             String marker = a.zooKeeper().create("/~marker", null, OPEN, CreateMode.CONTAINER);
             addAndRemoveChild(a.zooKeeper(), marker);
-            await().atMost(ScenarioContext.SOON).until(() -> a.zooKeeper().exists(marker, false) == null);
+            await().atMost(SOON).until(() -> a.zooKeeper().exists(marker, false) == null);
         }
         for (String name : names) {
             a.ask(name + " remains", zk -> zk.exists(parent + "/" + name, false) != null);
@@ -148,7 +149,7 @@ final class EdgeScenarios {
                                 listed.complete(code == 0 ? List.of(summary(names), stat) : code),
                         null);
         a.create("/large/z"); // the listing in flight must not show it, and its watch must
-        a.ask("children with stat", zk -> listed.get(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS));
+        a.ask("children with stat", zk -> listed.get(SOON.toSeconds(), TimeUnit.SECONDS));
         a.events();
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.connect;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.importing;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.tool;
@@ -34,14 +35,11 @@ import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports a backup, and compares each znode in a real ZooKeeper server that starts from the result. */
 @Tag("slow")
-@Timeout(180)
 class ExportTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String EXPORT = "export-zookeeper";
     private static final TreePopulator TREE = new TreePopulator(1);
 
@@ -78,13 +76,12 @@ class ExportTest {
         FluxkeeperClient operator = FluxkeeperClient.builder()
                 .addresses(peer.clientAddress().toString())
                 .authenticate("super", Files.readString(token).strip())
-                .sessionTimeout(SOON)
+                .sessionTimeout(Duration.ofMinutes(1))
                 .connect()
                 .block(SOON);
         try (ZooKeeper client = connect(peer.zooKeeperAddress().orElseThrow().toString())) {
-            await().atMost(SOON)
-                    .until(() -> operator.admin().settings().block(SOON).settings().stream()
-                            .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
+            await().until(() -> operator.admin().settings().block(SOON).settings().stream()
+                    .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
             TreePopulator.createRules(client);
             TREE.fill(client, 300);
             TREE.change(client);

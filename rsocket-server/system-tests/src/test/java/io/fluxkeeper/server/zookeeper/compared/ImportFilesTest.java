@@ -23,13 +23,11 @@ import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports unusual, incomplete and mismatched directories, which ZooKeeper's own classes write. */
-@Timeout(120)
 class ImportFilesTest {
     private static final long EPOCH = 1L << 32;
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,7 +17,6 @@ import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -36,15 +36,12 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.xerial.snappy.SnappyOutputStream;
 
 /** Imports the data of a real ZooKeeper server. Each znode must match what ZooKeeper's client read from that server. */
-@Timeout(120)
 @Tag("slow")
 class ImportTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
     @TempDir
@@ -58,7 +55,7 @@ class ImportTest {
             }
         });
         client.addAuthInfo("digest", "ada:secret".getBytes(UTF_8));
-        assertThat(connected.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(connected.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         return client;
     }
 
@@ -340,7 +337,6 @@ class ImportTest {
                     200L << 56 | 1,
                     new byte[16])) {
                 await("an old session is told that it has expired")
-                        .atMost(SOON)
                         .until(() -> !ofServer200.getState().isAlive());
             }
             client.close();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.importing;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.tool;
 import static io.fluxkeeper.server.zookeeper.compared.TreePopulator.OPEN;
@@ -41,7 +42,6 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -51,10 +51,7 @@ import reactor.core.publisher.Mono;
  * certificates are replaced by three peers, and then return. One Kafka broker runs throughout, and the clients that
  * ZooKeeper refused keep trying.
  */
-// One interrupt is not enough: ZooKeeper's client waits again, without a limit, when it is closed.
-@Timeout(value = 1800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MovingBack {
-    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("move.patienceSeconds", 180));
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final List<String> JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
     private static final Credentials KAFKA = new Credentials(true, "kafka", "Client");
@@ -178,7 +175,7 @@ class MovingBack {
         stopServers();
         Path backup = directory.resolve("imported");
         System.out.print(importing(file(leader, "data"), "--logs", file(leader, "logs"), "--out", backup));
-        ChildProcess.Result restore = peer(1, "restore", backup).run(PATIENCE);
+        ChildProcess.Result restore = peer(1, "restore", backup).run(SOON);
         assertThat(restore.code()).as(restore.output()).isZero();
         IDS.forEach(id -> servers.add(peer(id).start()));
         awaitServing();
@@ -193,8 +190,7 @@ class MovingBack {
             servers.add(peer(id, "--admin", address(Port.ADMIN, id)).start());
         }
         Path backup = directory.resolve("backup");
-        await().atMost(PATIENCE)
-                .pollInterval(Duration.ofSeconds(1))
+        await().pollInterval(Duration.ofSeconds(1))
                 .ignoreException(Tools.FailedException.class)
                 .untilAsserted(() -> tool(
                         "backup",
@@ -240,7 +236,6 @@ class MovingBack {
 
     private void awaitServing() {
         IDS.forEach(id -> await("server " + id + " serves; the logs are in " + directory)
-                .atMost(PATIENCE)
                 .failFast(() -> !servers.stream().allMatch(ChildProcess::isAlive))
                 .ignoreExceptions()
                 .until(() -> srvr(id).contains("Mode: ")));
@@ -252,14 +247,13 @@ class MovingBack {
 
     private void stopServers() {
         servers.forEach(ChildProcess::terminate);
-        servers.forEach(server -> server.awaitExit(PATIENCE));
+        servers.forEach(server -> server.awaitExit(SOON));
         servers.clear();
     }
 
     /** Checks access at every server, and that versions, sequence numbers and zxids continue from the last stage. */
     private void checkStage(String name) throws Exception {
         await("the broker registers")
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> clients.read(port(Port.SECURE, 1), KAFKA, "/kafka/brokers/ids/1") == Code.OK);
         for (int id : IDS) {
@@ -296,7 +290,7 @@ class MovingBack {
                 .connect();
         assertThatThrownBy(
                         () -> Mono.usingWhen(certified, client -> client.raw().get("/"), FluxkeeperClient::close)
-                                .block(PATIENCE))
+                                .block(SOON))
                 .hasMessageContaining("NO_AUTH");
     }
 

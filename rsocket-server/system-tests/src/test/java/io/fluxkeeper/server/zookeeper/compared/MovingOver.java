@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.connect;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.importing;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +11,6 @@ import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -24,7 +24,6 @@ import org.apache.curator.retry.RetryForever;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,12 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
  * ZooKeeper's client read before, also after an export. A Kafka broker and a Curator client run throughout, and must
  * keep working.
  */
-@Timeout(1800)
 class MovingOver {
     private static final int ZNODES = Integer.getInteger("move.znodes", 100_000);
     private static final long SEED = Long.getLong("move.seed", 1);
     private static final int SESSIONS = 60;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final List<Integer> ports = TestPorts.take(2);
     private final String address = "127.0.0.1:" + ports.get(0);
@@ -87,10 +84,8 @@ class MovingOver {
 
             peers.start(2, ConfigKey.ZOOKEEPER_PORT, ports.get(0).toString())
                     .ready()
-                    .block(PATIENCE);
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            latch.hasLeadership() && curator.checkExists().forPath("/kafka/brokers/ids/1") != null);
+                    .block(SOON);
+            await().until(() -> latch.hasLeadership() && curator.checkExists().forPath("/kafka/brokers/ids/1") != null);
             assertThat(kafka.use("new")).containsExactlyInAnyOrder("old has [old, new]", "new has [new]");
             assertThat(countUnderLock(curator)).isEqualTo(2);
             SimpleDistributedQueue queue = new SimpleDistributedQueue(curator, "/curator/queue");
@@ -107,7 +102,7 @@ class MovingOver {
     /** Also puts the number into a queue. */
     private static long countUnderLock(CuratorFramework curator) throws Exception {
         InterProcessMutex lock = new InterProcessMutex(curator, "/curator/lock");
-        assertThat(lock.acquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(lock.acquire(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         Long count = new DistributedAtomicLong(curator, "/curator/count", new RetryForever(500))
                 .increment()
                 .postValue();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.process.ChildProcess;
@@ -8,13 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 
 /** A Kafka broker in a separate process, started from the jars that the samples use. */
 final class RealKafka implements AutoCloseable {
     private static final Path JARS = Path.of("../samples/distributions/kafka/target/jars");
-    private static final Duration CLIENT_TIMEOUT = Duration.ofMinutes(5);
 
     private final Path directory;
     private final String address;
@@ -50,7 +49,7 @@ final class RealKafka implements AutoCloseable {
      */
     List<String> use(String word) {
         ChildProcess.Result user = java(word, "system-tests/src/test/resources/kafka/KafkaUser.java", address, word)
-                .run(CLIENT_TIMEOUT);
+                .run(SOON);
         assertThat(user.code())
                 .as("Kafka's client succeeds; the logs are in %s", directory)
                 .isZero();

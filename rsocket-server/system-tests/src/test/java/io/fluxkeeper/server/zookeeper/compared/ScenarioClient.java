@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.fault.FaultyProxy;
@@ -105,7 +106,7 @@ final class ScenarioClient implements AutoCloseable {
 
     /** Waits for the next session state. */
     KeeperState nextState() throws InterruptedException {
-        KeeperState next = states.poll(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS);
+        KeeperState next = states.poll(SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("%s hears of its session", name).isNotNull();
         return next;
     }
@@ -225,8 +226,7 @@ final class ScenarioClient implements AutoCloseable {
     void events() throws Exception {
         CountDownLatch behind = new CountDownLatch(1);
         zooKeeper().sync("/", (code, path, context) -> behind.countDown(), null);
-        assertThat(behind.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
+        assertThat(behind.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         List<Told> all = new ArrayList<>();
         told.drainTo(all);
         sortWatchersOfOneEvent(all);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import io.fluxkeeper.core.timeout.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -10,7 +11,7 @@ import java.util.List;
 
 /** The context of one scenario run: the server, the participating clients, and their recorded results. */
 final class ScenarioContext implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(30);
+    static final Duration SOON = Waits.SOON;
 
     private static final int TIMEOUT_MILLIS = 30_000;
 

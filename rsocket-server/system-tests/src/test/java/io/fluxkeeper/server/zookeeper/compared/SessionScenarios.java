@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.zookeeper.compared.ScenarioClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -102,8 +103,7 @@ final class SessionScenarios {
                             },
                             null);
         }
-        assertThat(answered.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
+        assertThat(answered.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         a.events();
     }
 
@@ -157,8 +157,7 @@ final class SessionScenarios {
         b.zooKeeper().exists("/expires", event -> gone.countDown());
         a.cut();
         a.sees();
-        assertThat(gone.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
+        assertThat(gone.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         b.exists("/expires", null);
         a.heal();
         a.sees();

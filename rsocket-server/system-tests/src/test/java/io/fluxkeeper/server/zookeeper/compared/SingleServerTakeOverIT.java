@@ -18,12 +18,10 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes over from one real ZooKeeper server. It is apart from {@link TakeOverIT}, so that the two run in parallel. */
-@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SingleServerTakeOverIT {
     private static final int SESSION_MILLIS = 100_000;
 
@@ -62,8 +60,7 @@ class SingleServerTakeOverIT {
                 writer.assertNothingLost();
                 assertExpired(site, closed.getSessionId(), closed.getSessionPasswd());
                 assertExpired(site, client.getSessionId(), new byte[16]);
-                await().atMost(TakeOverSite.PATIENCE)
-                        .until(() -> site.word(1, "dump").contains("Global Sessions(1)"));
+                await().until(() -> site.word(1, "dump").contains("Global Sessions(1)"));
 
                 site.peer(1).kill();
                 TakeOverIT.assertFenced(site, 1);

@@ -9,12 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes over from real ZooKeeper servers. {@link TakingOver} has the longer runs. */
-@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakeOverIT {
     private static final int SESSION_MILLIS = 100_000;
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.migration.ZooKeeperFence;
@@ -28,7 +29,7 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** Real ZooKeeper servers, each with a peer beside it that is configured as the manual says. All are processes. */
 final class TakeOverSite implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("takeover.patienceSeconds", 120));
+    static final Duration PATIENCE = Waits.SOON;
     static final String READY = "ready to take over";
     static final String COMPLETE = "The take-over is complete";
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -63,7 +64,7 @@ final class TakeOverWriter implements AutoCloseable {
 
     void awaitProgress() throws Exception {
         int before = acknowledged.size();
-        await().atMost(TakeOverSite.PATIENCE).until(() -> writing.isDone() || acknowledged.size() > before + 10);
+        await().atMost(SOON).until(() -> writing.isDone() || acknowledged.size() > before + 10);
         if (writing.isDone()) {
             writing.get();
         }
@@ -85,8 +86,7 @@ final class TakeOverWriter implements AutoCloseable {
         assertThat(ephemeral.getEphemeralOwner()).isEqualTo(client.getSessionId());
         assertThat(watchFired.getCount()).isOne();
         client.setData(root, new byte[1], -1);
-        assertThat(watchFired.await(TakeOverSite.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
+        assertThat(watchFired.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,6 @@ final class TreePopulator {
     static final int BRANCHES = 100;
     static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int BATCH = 100;
     private static final int ROUNDS_OF_A_SESSION = 20;
     private static final long DAY_MILLIS = 86_400_000;
@@ -76,7 +75,7 @@ final class TreePopulator {
                 .isInstanceOf(KeeperException.QuotaExceededException.class);
         client.delete("/container/child", -1);
         client.delete("/ttl/child", -1);
-        await().atMost(PATIENCE)
+        await().atMost(SOON)
                 .untilAsserted(() -> assertThat(client.getChildren("/", false)).doesNotContain("container", "ttl"));
     }
 

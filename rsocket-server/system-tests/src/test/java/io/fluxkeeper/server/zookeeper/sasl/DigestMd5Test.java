@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests DIGEST-MD5 authentication with user names and passwords, as Kafka uses it. */
 @Tag("slow")
 class DigestMd5Test {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     /** As in ZooKeeper's documentation. */
     private static final String SERVER = """
@@ -100,9 +99,8 @@ class DigestMd5Test {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        await().atMost(SOON)
-                .until(() -> client.admin().settings().block(SOON).settings().stream()
-                        .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
+        await().until(() -> client.admin().settings().block(SOON).settings().stream()
+                .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         client.close().block(SOON);
     }
 }

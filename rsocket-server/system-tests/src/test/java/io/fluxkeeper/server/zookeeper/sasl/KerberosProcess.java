@@ -1,17 +1,17 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
 /** Runs a KDC, a peer and its clients in one separate process, because {@code krb5.conf} is JVM-wide. */
 final class KerberosProcess {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String REALM = "EXAMPLE.COM";
 
     private KerberosProcess() {}

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,9 +66,9 @@ final class SaslClients {
         BlockingQueue<KeeperState> states = new LinkedTransferQueue<>();
         ZooKeeper client = new ZooKeeper(address, 30_000, event -> states.add(event.getState()), config);
         try {
-            KeeperState state = states.poll(60, TimeUnit.SECONDS);
+            KeeperState state = states.poll(SOON.toSeconds(), TimeUnit.SECONDS);
             if (state == KeeperState.SyncConnected) {
-                state = states.poll(60, TimeUnit.SECONDS);
+                state = states.poll(SOON.toSeconds(), TimeUnit.SECONDS);
             }
             return state == KeeperState.SaslAuthenticated ? names(client) + " " + use(client) : String.valueOf(state);
         } finally {
