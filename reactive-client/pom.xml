@@ -144,6 +144,8 @@
             <configuration>
               <includes>
                 <include>**/PipelineScript*</include>
+                <include>**/ClientLeaks*</include>
+                <include>META-INF/services/*</include>
               </includes>
             </configuration>
           </execution>

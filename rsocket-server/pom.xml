@@ -172,6 +172,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-client</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- The import tests use these two libraries to write ZooKeeper data files. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

@@ -181,6 +181,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-client</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Tests check that the starter's znodes are compatible with these libraries. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>

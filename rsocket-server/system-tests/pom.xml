@@ -48,6 +48,12 @@
     </dependency>
     <dependency>
       <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-client</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-server</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -33,6 +33,9 @@ import reactor.core.scheduler.Schedulers;
 
 /** Configures a client. Only the addresses are required; the defaults suit an ensemble in one location. */
 public final class FluxkeeperClientBuilder {
+    /** Sees each client before the application does. The tests use it to find the clients that are never closed. */
+    static volatile Consumer<FluxkeeperClient> onOpened = _ -> {};
+
     private final List<Address> addresses = new ArrayList<>();
     private final List<Credential> credentials = new ArrayList<>();
     private RootPath root = RootPath.NONE;
@@ -380,11 +383,17 @@ public final class FluxkeeperClientBuilder {
                         shared))
                 .map(opened -> new FluxkeeperClient(opened, top, values))
                 .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::ensureRoot) : opening)
-                .doOnNext(client -> {
-                    if (closes && !SimulatedHost.isInUse()) {
-                        ShutdownHookCloser.add(client);
-                    }
-                });
+                .doOnNext(client -> register(client, clock, closes));
+    }
+
+    /** A client in virtual time does nothing once its simulation or its test's clock has stopped. */
+    private static void register(FluxkeeperClient client, @Nullable Timer clock, boolean closesOnExit) {
+        if (clock == null && !SimulatedHost.isInUse()) {
+            onOpened.accept(client);
+            if (closesOnExit) {
+                ShutdownHookCloser.add(client);
+            }
+        }
     }
 
     /**
@@ -410,9 +419,7 @@ public final class FluxkeeperClientBuilder {
         if (session && !root.isNone()) {
             MissingZnodes.createBeforeFirstWrite(client.withoutRoot(), root.top());
         }
-        if (closeOnExit && !SimulatedHost.isInUse()) {
-            ShutdownHookCloser.add(client);
-        }
+        register(client, timer, closeOnExit);
         return client;
     }
 
