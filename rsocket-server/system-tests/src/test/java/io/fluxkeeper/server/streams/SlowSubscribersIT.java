@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.streams;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,32 +33,26 @@ import io.rsocket.transport.netty.client.TcpClientTransport;
 import io.rsocket.util.DefaultPayload;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Tests lazy subscribers, which request only one event, and deaf ones, which request everything but do not read their
- * socket. Both must cost the service almost nothing, and receive every event once they resume. {@code .ci/long streams}
- * runs it at full size.
+ * socket. Both must cost the service little memory, hold up neither writes nor other subscribers, and receive every
+ * event once they resume. {@code .ci/long streams} runs it at full size. The benchmark's workload {@code stalled} measures times.
  */
-@Timeout(value = 90, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class SlowSubscribersIT {
     private static final int WRITES = Integer.getInteger("slow.writes", 1_500);
     private static final int LAZY = Integer.getInteger("slow.lazy", 10);
     private static final int DEAF = Integer.getInteger("slow.deaf", 12);
-    private static final int ROUNDS = Integer.getInteger("slow.rounds", 1);
     /** How many lazy subscribers resume. If all 1,000 did, they would receive 200 million events. */
-    private static final int ASK_ON = Math.min(LAZY, Integer.getInteger("slow.askOn", LAZY));
+    private static final int ASK_ON = Integer.getInteger("slow.askOn", LAZY);
 
     private static final int IN_FLIGHT = 64;
 
@@ -65,41 +60,28 @@ class SlowSubscribersIT {
     private static final byte[] DATA = new byte[Integer.getInteger("slow.valueBytes", 10_000)];
 
     private static final long MORE_BYTES_MAX = 64L << 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     /** Extra timeout per event in the backlog. */
     private static final long NANOS_AN_EVENT = 10_000;
 
     @Test
     void slowSubscribersAreCheapAndGetAllEventsWhenDemandResumes() throws Exception {
-        List<Double> ratios = new ArrayList<>();
-        for (int round = 1; round <= ROUNDS; round++) {
-            Cost without = costOfWrites(0, 0, false);
-            Cost with = costOfWrites(LAZY, DEAF, round == ROUNDS);
-            ratios.add((double) with.p99Micros / without.p99Micros);
-            System.out.printf(
-                    "slow subscribers: round %d: %,d more bytes; p99 of a write %,d us without them, %,d us with%n",
-                    round, with.bytes - without.bytes, without.p99Micros, with.p99Micros);
-            assertThat(with.bytes - without.bytes).isLessThan(MORE_BYTES_MAX);
-        }
-        Collections.sort(ratios);
-        System.out.printf(
-                "slow subscribers: writes=%d lazy=%d deaf=%d rounds=%d; p99 with them to without: median %.2f (%.2f to %.2f)%n",
-                WRITES, LAZY, DEAF, ROUNDS, ratios.get(ROUNDS / 2), ratios.get(0), ratios.get(ROUNDS - 1));
+        long without = bytesAfterWrites(0, 0);
+        long with = bytesAfterWrites(LAZY, DEAF);
+
+        assertThat(with - without).as("bytes that the slow subscribers cost").isLessThan(MORE_BYTES_MAX);
     }
 
-    /** @param bytes heap and buffer memory in use after the writes, while the slow subscribers are still stalled */
-    private record Cost(long bytes, long p99Micros) {}
-
-    private static Cost costOfWrites(int lazyCount, int deafCount, boolean asksOn) throws Exception {
-        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1).block(PATIENCE);
-        ensemble.ready().block(PATIENCE);
+    /** Returns the heap and buffer memory in use while the slow subscribers are stalled. Then checks that they catch up. */
+    private static long bytesAfterWrites(int lazyCount, int deafCount) throws Exception {
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1).block(SOON);
+        ensemble.ready().block(SOON);
         HostPort peer = ensemble.addresses().get(0);
         FluxkeeperClient client = connect(peer.toString());
         FluxkeeperClient lazyClient = connect(peer.toString());
         List<RSocket> deafClients = new ArrayList<>();
         try (FaultyProxy wire = FaultyProxy.withSmallBuffers(peer.port())) {
-            Zxid start = client.raw().create("/a", null).block(PATIENCE).zxid();
+            Zxid start = client.raw().create("/a", null).block(SOON).zxid();
             Digest healthy = new Digest(Long.MAX_VALUE);
             client.watch(watchedSince(start)).subscribe(healthy);
             List<Digest> slow = new ArrayList<>();
@@ -117,47 +99,35 @@ class SlowSubscribersIT {
                 watchAll(raw, start).subscribe(each);
             }
             slow.addAll(deaf);
-            client.raw().set("/a", DATA).block(PATIENCE);
-            await().atMost(PATIENCE).until(() -> slow.stream().allMatch(each -> each.count.get() >= 1));
+            client.raw().set("/a", DATA).block(SOON);
+            await().until(() -> slow.stream().allMatch(each -> each.count.get() >= 1));
             wire.hold(/* toTarget= */ false);
 
-            long p99Micros = p99MicrosOfWrites(client);
-            await().atMost(PATIENCE).until(() -> healthy.count.get() == WRITES);
+            Flux.range(1, WRITES - 1)
+                    .flatMap(_ -> client.raw().set("/a", DATA), IN_FLIGHT)
+                    .blockLast(SOON);
+            await().until(() -> healthy.count.get() == WRITES);
             long bytes = bytesInUse();
+            assertThat(slow)
+                    .allSatisfy(each -> assertThat(each.count)
+                            .as("events of a stalled subscriber")
+                            .hasValue(1));
 
-            if (asksOn) {
-                wire.heal();
-                List<Digest> asking = new ArrayList<>(slow.subList(0, ASK_ON));
-                asking.addAll(deaf);
-                asking.forEach(each -> each.request(Long.MAX_VALUE));
-                Duration patience = PATIENCE.plusNanos(NANOS_AN_EVENT * WRITES * asking.size());
-                await().atMost(patience).until(() -> asking.stream().allMatch(each -> each.count.get() == WRITES));
-                assertThat(asking).allSatisfy(each -> assertThat(each.digest).isEqualTo(healthy.digest));
-            }
+            wire.heal();
+            List<Digest> asking = new ArrayList<>(slow.subList(0, Math.min(ASK_ON, lazyCount)));
+            asking.addAll(deaf);
+            asking.forEach(each -> each.request(Long.MAX_VALUE));
+            await().atMost(SOON.plusNanos(NANOS_AN_EVENT * WRITES * asking.size()))
+                    .until(() -> asking.stream().allMatch(each -> each.count.get() == WRITES));
+            assertThat(asking).allSatisfy(each -> assertThat(each.digest).isEqualTo(healthy.digest));
             slow.forEach(Digest::cancel);
-            return new Cost(bytes, p99Micros);
+            return bytes;
         } finally {
             deafClients.forEach(RSocket::dispose);
-            client.close().block(PATIENCE);
-            lazyClient.close().block(PATIENCE);
-            ensemble.close().block(PATIENCE);
+            client.close().block(SOON);
+            lazyClient.close().block(SOON);
+            ensemble.close().block(SOON);
         }
-    }
-
-    private static long p99MicrosOfWrites(FluxkeeperClient client) {
-        List<Long> nanos = Flux.range(1, WRITES - 1)
-                .flatMap(i -> timedWrite(client), IN_FLIGHT)
-                .sort()
-                .collectList()
-                .block(PATIENCE);
-        return nanos.get(nanos.size() * 99 / 100) / 1_000;
-    }
-
-    private static Mono<Long> timedWrite(FluxkeeperClient client) {
-        return Mono.defer(() -> {
-            long start = System.nanoTime();
-            return client.raw().set("/a", DATA).map(done -> System.nanoTime() - start);
-        });
     }
 
     /** Starts from a fixed position, so that no subscriber misses its first change. */
@@ -167,7 +137,7 @@ class SlowSubscribersIT {
 
     private static FluxkeeperClient connect(String address) {
         FluxkeeperClientBuilder builder = FluxkeeperClient.builder().addresses(address);
-        return builder.sessionTimeout(Duration.ofSeconds(60)).connect().block(PATIENCE);
+        return builder.sessionTimeout(Duration.ofSeconds(60)).connect().block(SOON);
     }
 
     /** Returns the minimum of several samples, because a collection may catch short-lived objects still in use. */
@@ -197,7 +167,7 @@ class SlowSubscribersIT {
                 .keepAlive(Duration.ofMinutes(1), Duration.ofMinutes(2))
                 .connect(TcpClientTransport.create(
                         address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))))
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     /** Requests unbounded demand, unlike our client, which requests in batches. */
