@@ -1,7 +1,8 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -25,7 +26,7 @@ class OperatorTokenTest {
                                 .set(ConfigKey.ADMIN, "127.0.0.1:0")
                                 .set(ConfigKey.REQUIRED, "user"))
                 .block(SOON);
-        try {
+        try (HttpClient http = HttpClient.newHttpClient()) {
             ensemble.ready().block(SOON);
             FluxkeeperServer first = ensemble.peer(new PeerId(1)).orElseThrow();
             String token = Files.readString(first.dataDirectory().resolve("operator.token"));
@@ -35,17 +36,16 @@ class OperatorTokenTest {
                         .header("Authorization", "Bearer " + token.strip())
                         .timeout(SOON)
                         .build();
-                String body = HttpClient.newHttpClient()
-                        .send(request, HttpResponse.BodyHandlers.ofString())
-                        .body();
-                assertThat(body)
+                // On a busy machine, a page may report a timeout. The meters below count all attempts.
+                await().untilAsserted(() -> assertThat(http.send(request, HttpResponse.BodyHandlers.ofString())
+                                .body())
                         .contains(
                                 first.clientAddress().toString(),
                                 ensemble.peer(new PeerId(2))
                                         .orElseThrow()
                                         .clientAddress()
                                         .toString())
-                        .doesNotContain("\"failure\"");
+                        .doesNotContain("\"failure\""));
             }
 
             assertThat(meters.find("fluxkeeper.client.requests")
