@@ -152,6 +152,9 @@
                 <include>**/SimulateCommand.java</include>
               </includes>
               <forkedProcessTimeoutInSeconds>0</forkedProcessTimeoutInSeconds>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
           <plugin>
