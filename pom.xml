@@ -119,10 +119,9 @@
     <skipITs>${skipTests}</skipITs>
     <!-- .ci/run also runs the tests tagged "slow", and .ci/long runs the tests tagged "long". -->
     <excludedGroups>slow,long</excludedGroups>
-    <!-- The number of parallel test JVMs. A module with more than one excludes BlockHound's listener: see
-         FindBlocking. -->
+    <!-- The number of parallel test JVMs, at most the two cores of a small machine; so do not build modules in parallel
+         while testing. A module with more than one excludes BlockHound's listener: see FindBlocking. -->
     <test.forks>1</test.forks>
-    <test.unitForks>${test.forks}</test.unitForks>
     <!-- The highest JIT tier. Tests of real processes finish before the C2 compiler pays off; use 4 for long runs. -->
     <test.tiers>1</test.tiers>
     <!-- Kills a test JVM that hangs. Raise it for very long manual runs. -->
@@ -552,7 +551,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.argLine} ${test.unitArgLine}</argLine>
-            <forkCount>${test.unitForks}</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <includes>
               <include>**/*Test.java</include>
             </includes>

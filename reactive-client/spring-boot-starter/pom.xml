@@ -33,7 +33,8 @@
     <test.phase>integration-test</test.phase>
     <!-- The starter handles no Netty buffers. -->
     <test.leakDetection>disabled</test.leakDetection>
-    <maven.test.dependency.excludes>org.springframework.boot:spring-boot-health,tools.jackson.core:jackson-databind</maven.test.dependency.excludes>
+    <test.forks>2</test.forks>
+    <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform,org.springframework.boot:spring-boot-health,tools.jackson.core:jackson-databind</maven.test.dependency.excludes>
     <!-- Spring Boot 3 uses Netty 4.1. -->
     <enforcer.skipRules>bannedDependencies</enforcer.skipRules>
     <javadoc.api>io/**/*.java</javadoc.api>
@@ -252,7 +253,7 @@
   </build>
 
   <profiles>
-    <!-- Runs the tests on Spring Boot 4, with the classes compiled for Spring Boot 3: see .ci/run. -->
+    <!-- Runs the tests on Spring Boot 4, with the classes compiled for Spring Boot 3: see .ci/long. -->
     <profile>
       <id>spring-boot-4</id>
       <properties>
@@ -262,7 +263,7 @@
         <logback.version>1.6.8</logback.version>
         <slf4j.version>2.0.20</slf4j.version>
         <shedlock.version>7.12.0</shedlock.version>
-        <maven.test.dependency.excludes />
+        <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
       </properties>
     </profile>
   </profiles>

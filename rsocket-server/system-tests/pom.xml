@@ -22,7 +22,6 @@
     <!-- The C2 compiler pays off only for password hashing, which it makes six times faster. -->
     <test.unitArgLine>-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=system-tests/src/test/resources/compilers.json -XX:CompileCommand=quiet</test.unitArgLine>
     <test.forks>2</test.forks>
-    <test.unitForks>3</test.unitForks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
     <!-- The Reactive Streams TCK brings TestNG, whose engine must not scan the test classes. -->
     <surefire.excludeJUnit5Engines>testng</surefire.excludeJUnit5Engines>

@@ -16,6 +16,8 @@
     <!-- The nested builds take a minute, so only .ci/run asks for them. -->
     <applications.skip>true</applications.skip>
     <skipITs>${applications.skip}</skipITs>
+    <!-- .ci/long also builds starter-boot-4. -->
+    <applications.starters>starter-boot-3</applications.starters>
     <!-- Must match the versions in the applications' POMs. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
@@ -92,7 +94,7 @@
             <pomInclude>embedded/pom.xml</pomInclude>
             <pomInclude>netty-4.1/pom.xml</pomInclude>
             <pomInclude>spring-boot/pom.xml</pomInclude>
-            <pomInclude>starter-boot-*/pom.xml</pomInclude>
+            <pomInclude>${applications.starters}/pom.xml</pomInclude>
           </pomIncludes>
           <cloneProjectsTo>${project.build.directory}/applications</cloneProjectsTo>
           <settingsFile>settings.xml</settingsFile>
@@ -104,6 +106,8 @@
             <aether.offline.protocols>file</aether.offline.protocols>
             <mdep.outputFile>target/classpath</mdep.outputFile>
           </properties>
+          <parallelThreads>2</parallelThreads>
+          <mavenOpts>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</mavenOpts>
           <streamLogsOnFailures>true</streamLogsOnFailures>
         </configuration>
         <executions>

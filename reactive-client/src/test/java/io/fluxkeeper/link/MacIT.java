@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * On macOS, Netty's name resolver logs an error when its class is loaded, unless a native library is present. To check
  * that the class is never loaded, a child process pretends to run on macOS and lists its loaded classes.
  */
-@Tag("slow")
+@Tag("long")
 class MacIT {
     private static final String NETTYS_LOOKUP = "io.netty.resolver.dns.DnsServerAddressStreamProviders";
 

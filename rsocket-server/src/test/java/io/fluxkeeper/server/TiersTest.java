@@ -20,12 +20,12 @@ class TiersTest {
     private static final Pattern TEST_METHOD =
             Pattern.compile("^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b", Pattern.MULTILINE);
     private static final Pattern LONG_TAG = Pattern.compile("^\\s*@Tag\\(\"long\"\\)", Pattern.MULTILINE);
-    private static final Pattern BACKGROUND_TAG = Pattern.compile("^\\s*@Tag\\(\"background\"\\)", Pattern.MULTILINE);
 
     @Test
     void everyTestClassBelongsToATier() throws IOException {
         // The simulation's Maven profile names its test class explicitly.
-        String named = Files.readString(ROOT.resolve(".ci/long")) + Files.readString(ROOT.resolve("core/pom.xml"));
+        String named = Files.readString(ROOT.resolve(".ci/long")).replaceAll("(?m)(^| )# .*", "")
+                + Files.readString(ROOT.resolve("core/pom.xml"));
         List<Path> sources = testSources();
         List<String> orphans = new ArrayList<>();
         for (Path source : sources) {
@@ -48,19 +48,6 @@ class TiersTest {
         assertThat(orphans)
                 .as("name these *Test or *IT, or add them to .ci/long")
                 .isEmpty();
-    }
-
-    /** {@code .ci/run} leaves these tests to its stage {@code background}, which builds only the core. */
-    @Test
-    void onlyTheCoreHasBackgroundTests() throws IOException {
-        List<Path> tagged = new ArrayList<>();
-        for (Path source : testSources()) {
-            if (BACKGROUND_TAG.matcher(Files.readString(source)).find()) {
-                tagged.add(source);
-            }
-        }
-
-        assertThat(tagged).isNotEmpty().allMatch(source -> source.startsWith(ROOT.resolve("core")));
     }
 
     /** Skips build output, which other tests modify concurrently. */

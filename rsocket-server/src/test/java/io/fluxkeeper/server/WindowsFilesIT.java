@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole peers under Windows' rules for files. */
 @Timeout(180)
-@Tag("slow")
+@Tag("long")
 class WindowsFilesIT {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final int VALUE_BYTES = 1_000_000;

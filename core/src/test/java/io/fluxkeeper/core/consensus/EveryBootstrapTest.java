@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * restarts. A restored backup never ends up in an ensemble that lacks it, and compatible directories always bootstrap.
  */
 @Tag("slow")
-@Tag("background")
 class EveryBootstrapTest {
     private static final List<PeerId> IDS = Stream.of(1, 2, 3).map(PeerId::new).toList();
     private static final long OLD_ENSEMBLE = 7;

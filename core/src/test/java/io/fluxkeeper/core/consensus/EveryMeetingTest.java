@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
-@Tag("background")
 class EveryMeetingTest {
     private static final boolean FULL = Boolean.getBoolean("orders.full");
     private static final long LEAP = 1_000;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The journal under Windows' rules for files. */
-@Tag("slow")
+@Tag("long")
 class WindowsJournalIT implements JournalContract {
     @RegisterExtension
     final WindowsFileSystem windows = new WindowsFileSystem();

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
-@Tag("background")
 class NoInformationLeakTest {
     private static final long SEEDS = 400;
 

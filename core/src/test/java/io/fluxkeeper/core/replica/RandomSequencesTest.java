@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
-@Tag("background")
 class RandomSequencesTest {
     private static final long SEEDS = 400;
 

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code -Dfilling.seeds=N} runs more seeds. */
 @Tag("slow")
-@Tag("background")
 class FillingDisksIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
-@Tag("background")
 class SimulationIT {
     private static final String CONSENSUS = "zab";
 

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
-@Tag("background")
 class SteadyOverwritesIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})

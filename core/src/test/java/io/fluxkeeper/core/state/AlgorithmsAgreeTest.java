@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
  * and outcomes, once each zxid is replaced by its request number.
  */
 @Tag("slow")
-@Tag("background")
 class AlgorithmsAgreeTest {
     private static final int HISTORIES = 1_000;
 

@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The undo log's promise, with a full log and busy neighbours. {@code -Dundo.seeds=N} runs more seeds. */
 @Tag("slow")
-@Tag("background")
 class RetentionTest {
     private static final long MINUTE = UndoHarness.MINUTE;
     private static final long HOUR = 60 * MINUTE;

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * command.
  */
 @Tag("slow")
-@Tag("background")
 class EveryOrderTest {
     private static final boolean FULL = Boolean.getBoolean("orders.full");
     private static final int ANY = Integer.MAX_VALUE;

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * two rounds. A failure says how to replay it with a trace.
  */
 @Tag("slow")
-@Tag("background")
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 public class RoundsIT {
     /** The sampled schedules of an ordinary run. */

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The schedules of an ordinary run of {@link RoundsIT} notice if a leader goes on among a successor's voters. */
 @Tag("slow")
-@Tag("background")
 class DeposedLeaderMutantIT {
     private static final Mutant GOES_ON = Mutant.of(
             "a leader counts among voters that another leader has committed",

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the archive's chart with Helm and a real API server. {@link KubernetesProcedures} also runs its pods. */
-@Tag("slow")
+@Tag("long")
 class HelmChartIT extends Installation {
     private static final String EVERYTHING =
             "replicas=5,tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"

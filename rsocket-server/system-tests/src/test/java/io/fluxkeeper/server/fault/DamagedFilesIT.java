@@ -24,13 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
  * again, and never serve data that differs from theirs. Runs each kind of damage once; use {@code -Dfault.damages=10}
  * for a long run.
  */
-@Tag("slow")
+@Tag("long")
 class DamagedFilesIT {
     private static final int EACH = Integer.getInteger("fault.damages", 1);
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int BLOCK = 4_096;
 
-    private final long seed = Long.getLong("fault.seed", System.nanoTime());
+    private final long seed = FaultSeed.VALUE;
     private final Random random = new Random(seed);
 
     private enum Damage {
@@ -44,31 +44,36 @@ class DamagedFilesIT {
     void aDamagedFileIsHealedFromTheOthersAndNeverServed(@TempDir Path directory) throws IOException {
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
-            FluxkeeperClient client = FluxkeeperClient.builder()
-                    .addresses(ensemble.addresses())
-                    .withoutSession()
-                    .requestTimeout(PATIENCE)
-                    .connect()
-                    .block(PATIENCE);
-            client.raw().create("/value", bytes("0")).block(PATIENCE);
-            for (int round = 1; round <= EACH * Damage.values().length; round++) {
-                for (int i = 0; i < 20; i++) {
-                    client.raw().set("/value", bytes(round + "/" + i)).block(PATIENCE);
-                }
-                ServerProcess victim = ensemble.peer(1 + random.nextInt(3));
-                victim.kill();
-                client.raw().sync().block(PATIENCE); // the client has failed over, so no write goes to the dead peer
-                client.raw()
-                        .set("/value", bytes("while peer " + victim.id + " is down"))
-                        .block(PATIENCE);
-                String what = damage(victim.data(), Damage.values()[round % Damage.values().length]);
-                victim.start();
-                ensemble.awaitServing(victim);
-                awaitVote(ensemble, victim, what);
-                assertThat(valueAt(ensemble, victim)).as(what).isEqualTo("while peer " + victim.id + " is down");
-            }
-            client.close().block(PATIENCE);
+            damageFiles(ensemble, EACH);
         }
+    }
+
+    /** @param each how often each kind of damage occurs */
+    void damageFiles(ProcessEnsemble ensemble, int each) throws IOException {
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(ensemble.addresses())
+                .withoutSession()
+                .requestTimeout(PATIENCE)
+                .connect()
+                .block(PATIENCE);
+        client.raw().create("/value", bytes("0")).block(PATIENCE);
+        for (int round = 1; round <= each * Damage.values().length; round++) {
+            for (int i = 0; i < 20; i++) {
+                client.raw().set("/value", bytes(round + "/" + i)).block(PATIENCE);
+            }
+            ServerProcess victim = ensemble.peer(1 + random.nextInt(3));
+            victim.kill();
+            client.raw().sync().block(PATIENCE); // the client has failed over, so no write goes to the dead peer
+            client.raw()
+                    .set("/value", bytes("while peer " + victim.id + " is down"))
+                    .block(PATIENCE);
+            String what = damage(victim.data(), Damage.values()[round % Damage.values().length]);
+            victim.start();
+            ensemble.awaitServing(victim);
+            awaitVote(ensemble, victim, what);
+            assertThat(valueAt(ensemble, victim)).as(what).isEqualTo("while peer " + victim.id + " is down");
+        }
+        client.close().block(PATIENCE);
     }
 
     /**

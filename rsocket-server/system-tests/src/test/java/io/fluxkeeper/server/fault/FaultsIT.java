@@ -19,13 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
  * links. The simulation's checkers then verify the clients' responses. Use {@code -Dfault.steps=200} for a long run.
  * {@code -Dfault.seed=N} selects the faults, but does not make the run reproducible.
  */
-@Tag("slow")
+@Tag("long")
 class FaultsIT {
-    private static final int STEPS = Integer.getInteger("fault.steps", 6);
+    static final int KINDS = 6;
+
+    private static final int STEPS = Integer.getInteger("fault.steps", KINDS);
     private static final int CLIENTS = 4;
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-    private final long seed = Long.getLong("fault.seed", System.nanoTime());
+    private final long seed = FaultSeed.VALUE;
     private final Random random = new Random(seed);
     private final List<RecordedClient> clients = new ArrayList<>();
 
@@ -33,27 +35,34 @@ class FaultsIT {
     @Timeout(3600)
     void clientHistoriesStayConsistentUnderProcessAndNetworkFaults(@TempDir Path directory)
             throws IOException, InterruptedException {
-        List<Path> data;
         try (ProcessEnsemble ensemble = ProcessEnsemble.behindProxies(directory)) {
             ensemble.awaitServing();
+            injectFaultsAndStop(ensemble, STEPS);
+        }
+    }
+
+    /** @param ensemble a new ensemble, because the check reads its whole log from the stopped peers' disks */
+    void injectFaultsAndStop(ProcessEnsemble ensemble, int steps) throws IOException, InterruptedException {
+        try {
             for (int i = 0; i < CLIENTS; i++) {
                 clients.add(new RecordedClient(i, random.nextLong(), ensemble.addresses()));
             }
             awaitProgress(10);
-            for (int step = 0; step < STEPS; step++) {
+            for (int step = 0; step < steps; step++) {
                 // Cycle through all kinds of fault, starting at a random one.
-                fault(ensemble, Math.floorMod(seed + step, 6));
+                fault(ensemble, Math.floorMod(seed + step, KINDS));
                 awaitProgress(10);
             }
             for (RecordedClient client : clients) {
                 client.stop();
                 assertThat(client.failure()).isNull();
             }
+        } finally {
             clients.forEach(RecordedClient::close);
-            ensemble.peers.forEach(peer -> assertThat(peer.terminate()).isZero());
-            data = ensemble.peers.stream().map(ServerProcess::data).toList();
         }
-        System.out.println("faults: steps=" + STEPS + " seed=" + seed + ": " + HistoryCheck.check(data, clients));
+        ensemble.peers.forEach(peer -> assertThat(peer.terminate()).isZero());
+        List<Path> data = ensemble.peers.stream().map(ServerProcess::data).toList();
+        System.out.println("faults: steps=" + steps + " seed=" + seed + ": " + HistoryCheck.check(data, clients));
     }
 
     /** The fault lasts long enough to affect clients, but ends before they time out. */

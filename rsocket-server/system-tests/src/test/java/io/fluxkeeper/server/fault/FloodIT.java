@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.fault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * accepted and rejected, on connections that read and on connections that do not. Meanwhile a bystander client writes
  * and uses locks. Finally, the peer must restart with the same heap size.
  *
- * <p>{@code -Dflood.rows=REGEX} runs the rows whose names contain a match, {@code -Dflood.scale=N} sends N times as
+ * <p>{@code .ci/long floods} runs all rows. There, {@code -Dflood.rows=REGEX} runs the rows whose names contain a match, {@code -Dflood.scale=N} sends N times as
  * much, and {@code -Dflood.jar=PATH} tests another build.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -58,6 +60,26 @@ class FloodIT {
 
     /** Below the default of {@code limits.connectionsPerAddressMax}. */
     private static final int CONNECTIONS_PER_ADDRESS = 900;
+
+    /** The rows that {@code .ci/run} takes. */
+    private static final Map<String, String> ROW_OF_BUDGET = Map.ofEntries(
+            entry("sessions", "RSOCKET session.open accepted: many sessions"),
+            entry("authentication", "RSOCKET auth accepted: long names"),
+            entry("blobs and change log", "RSOCKET znode.set accepted: largest data"),
+            entry("requests", "RSOCKET znode.set accepted: small, on many connections"),
+            entry("recorded replies", "RSOCKET znode.multi accepted: largest reply"),
+            entry("ACL history", "RSOCKET acl.set accepted: longest ACL"),
+            entry("responses", "RSOCKET znode.get accepted: largest data"),
+            entry("pinned listings", "RSOCKET znode.children accepted: pins"),
+            entry("reads of the past", "RSOCKET subtree.past accepted: largest page"),
+            entry("watches", "RSOCKET watch accepted: long paths"),
+            entry("unsent events", "RSOCKET observe accepted: largest data, on many connections"),
+            entry("partial frames", RSocketFloods.unfinishedFrames().name()),
+            entry("ZooKeeper responses", "ZOOKEEPER GET_DATA accepted: largest data"),
+            entry("ZooKeeper events", "ZOOKEEPER SET_WATCHES_2 accepted: most paths, which all fire"),
+            entry("admin uploads", "ADMIN /znode accepted: largest value"),
+            entry("connections", "more connections than fit the heap"),
+            entry("tree", "RSOCKET znode.multi accepted: fills the tree with long names, and a restart"));
 
     @TempDir
     static Path directory;
@@ -127,7 +149,21 @@ class FloodIT {
     }
 
     @TestFactory
+    Stream<DynamicTest> eachBudgetHolds() {
+        List<DynamicTest> rows = rows();
+        assertThat(rows).extracting(DynamicTest::getDisplayName).containsAll(ROW_OF_BUDGET.values());
+        return rows.stream().filter(row -> ROW_OF_BUDGET.containsValue(row.getDisplayName()));
+    }
+
+    @TestFactory
+    @Tag("long")
     Stream<DynamicTest> thePeerAndItsOtherClientsSurvive() {
+        return Stream.concat(
+                rows().stream().filter(row -> ROWS.matcher(row.getDisplayName()).find()),
+                Stream.of(test("restart", FloodIT::restart)));
+    }
+
+    private static List<DynamicTest> rows() {
         List<DynamicTest> tests = new ArrayList<>();
         probed().forEach(row -> tests.add(test(row.name(), () -> {
             probe(row);
@@ -142,10 +178,7 @@ class FloodIT {
                     flood(row);
                     restart();
                 })));
-        return Stream.concat(
-                tests.stream()
-                        .filter(test -> ROWS.matcher(test.getDisplayName()).find()),
-                Stream.of(test("restart", FloodIT::restart)));
+        return tests;
     }
 
     /** The mutant that shows that a flood is large enough to matter. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * complete that many writes between kills. Combined with {@code -Dfault.tiers=4 -Dtest.leakDetection=disabled}, the
  * printed times represent a warm ensemble.
  */
-@Tag("slow")
+@Tag("long")
 class KillRoundsIT {
     private static final int ROUNDS_OF_ZAB = 4;
     private static final int ROUNDS_OF_MULTI_PAXOS = 2;
@@ -33,7 +33,7 @@ class KillRoundsIT {
     /** Writes that each client must complete after a kill, to show that it has recovered. */
     private static final int WRITES_AFTER = 20;
 
-    private final Random random = new Random(Long.getLong("fault.seed", System.nanoTime()));
+    private final Random random = new Random(FaultSeed.VALUE);
 
     private static Stream<String> algorithms() {
         String only = System.getProperty("fault.consensus");
@@ -80,7 +80,7 @@ class KillRoundsIT {
     }
 
     /** @return the longest time that any client waited for a response, in milliseconds */
-    private long killAndRestart(ProcessEnsemble ensemble, Writers writers, boolean leader) {
+    long killAndRestart(ProcessEnsemble ensemble, Writers writers, boolean leader) {
         writers.awaitProgress(WRITES_BETWEEN);
         ServerProcess victim = leader ? ensemble.awaitLeader() : ensemble.peer(1 + random.nextInt(3));
         writers.takeLongestGapMillis();

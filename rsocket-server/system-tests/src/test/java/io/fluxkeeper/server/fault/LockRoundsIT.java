@@ -25,25 +25,27 @@ import reactor.core.Disposable;
  * lock holder with SIGSTOP for twice its session timeout. Every other round also kills the leader. Use
  * {@code -Dlocks.rounds=100} for a long run.
  */
-@Tag("slow")
+@Tag("long")
 class LockRoundsIT {
-    private static final int ROUNDS = Integer.getInteger("locks.rounds", 1);
-    private static final int WORKERS = ROUNDS == 1 ? 2 : 3;
     private static final Duration SESSION = Duration.ofSeconds(1);
     private static final Duration SOON = Duration.ofSeconds(120);
     private static final List<String> LOCKS = List.of("mutex", "shared", "permits", "office");
-
-    @TempDir
-    Path directory;
 
     private final LockHistory history = new LockHistory();
     private final List<ChildProcess> workers = new ArrayList<>();
 
     @Test
     @Timeout(3600)
-    void noWriteOfAStaleHolderIsAppliedAndNoLockIsHeldByTwo() throws Exception {
+    void noWriteOfAStaleHolderIsAppliedAndNoLockIsHeldByTwo(@TempDir Path directory) throws Exception {
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
+            suspendHolders(ensemble, Integer.getInteger("locks.rounds", 1), directory);
+        }
+    }
+
+    /** @param logs the directory for the workers' output */
+    void suspendHolders(ProcessEnsemble ensemble, int rounds, Path logs) throws InterruptedException {
+        try {
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(ensemble.addresses())
                     .requestTimeout(SOON)
@@ -52,17 +54,17 @@ class LockRoundsIT {
             Disposable judging = client.watch(
                             WatchSpec.subtree("/recipes").includingData().after(prepare(client)))
                     .subscribe(history::take, failure -> history.violations.add("the watch failed: " + failure));
-            for (int i = 0; i < WORKERS; i++) {
-                workers.add(start("worker-" + i, ensemble));
+            for (int i = 0; i < (rounds == 1 ? 2 : 3); i++) {
+                workers.add(start("worker-" + i, ensemble, logs));
             }
-            for (int round = 0; round < ROUNDS && history.violations.isEmpty(); round++) {
+            for (int round = 0; round < rounds && history.violations.isEmpty(); round++) {
                 pauseHolder(LOCKS.get(round % LOCKS.size()), round % 2 == 0 ? ensemble : null);
             }
             for (ChildProcess worker : workers) {
                 worker.closeInput();
                 worker.awaitExit(SOON);
             }
-            check(client);
+            check(client, rounds);
             judging.dispose();
             client.close().block(SOON);
         } finally {
@@ -79,10 +81,10 @@ class LockRoundsIT {
         return last;
     }
 
-    private ChildProcess start(String name, ProcessEnsemble ensemble) {
+    private static ChildProcess start(String name, ProcessEnsemble ensemble, Path logs) {
         return Launcher.java("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
                 .main(LockWorker.class, name, SESSION.toMillis(), String.join(",", ensemble.addresses()))
-                .outputTo(directory.resolve(name + ".log"))
+                .outputTo(logs.resolve(name + ".log"))
                 .start();
     }
 
@@ -112,7 +114,7 @@ class LockRoundsIT {
         return at < 0 ? -1 : data.charAt(at + "worker-".length()) - '0';
     }
 
-    private void check(FluxkeeperClient client) {
+    private void check(FluxkeeperClient client, int rounds) {
         for (String lock : LOCKS) {
             String path = LockWorker.LOCKS + lock;
             await("nothing is left at " + path)
@@ -129,7 +131,7 @@ class LockRoundsIT {
                 "lock rounds: consensus=%s rounds=%d holders=%d writes applied=%d, of stale holders=%d, refused=%d;"
                         + " znodes left=0%n",
                 ProcessEnsemble.CONSENSUS,
-                ROUNDS,
+                rounds,
                 history.holders.size(),
                 history.writes.get(),
                 history.violations.size(),

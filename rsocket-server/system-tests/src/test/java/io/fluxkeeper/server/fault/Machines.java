@@ -43,7 +43,7 @@ final class Machines implements AutoCloseable {
     private final List<Machine> machines = new ArrayList<>();
 
     /** A proxy that one machine dials instead of another machine. */
-    private record Cable(Machine from, Machine to, FaultyProxy proxy) {}
+    record Cable(Machine from, Machine to, FaultyProxy proxy) {}
 
     private final List<Cable> cables = new ArrayList<>();
 
@@ -230,6 +230,16 @@ final class Machines implements AutoCloseable {
         return proxy;
     }
 
+    List<Cable> cables() {
+        return List.copyOf(cables);
+    }
+
+    /** Closes all proxies. The machines connect directly from their next start. */
+    void removeCables() {
+        cables.forEach(cable -> cable.proxy().close());
+        cables.clear();
+    }
+
     /** Replaces the manual's addresses with the local ones, as seen from the given machine. */
     String translate(String command, Machine at) {
         String peers = PEER_ADDRESS.matcher(command).replaceAll(found -> {
@@ -261,7 +271,7 @@ final class Machines implements AutoCloseable {
     @Override
     public void close() {
         machines.stream().filter(Machine::isUp).forEach(Machine::kill);
-        cables.forEach(cable -> cable.proxy().close());
+        removeCables();
         TestPorts.giveBack(ports);
     }
 }

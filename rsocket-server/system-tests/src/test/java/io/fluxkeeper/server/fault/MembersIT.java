@@ -27,9 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
  * round adds two members, removes the leader, replaces a killed machine with an empty one under the same id, and moves
  * a peer. Use {@code -Dmembers.rounds=50} for a long run, and {@code -Dfault.seed=N} to vary it.
  */
-@Tag("slow")
+@Tag("long")
 class MembersIT {
-    private static final int MACHINES = 7;
+    static final int MACHINES = 7;
+
     private static final int WRITES = 20;
     private static final int ROUNDS_A_DEATH = 3;
 
@@ -38,8 +39,7 @@ class MembersIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    private final int rounds = Integer.getInteger("members.rounds", 1);
-    private final Random random = new Random(Long.getLong("fault.seed", System.nanoTime()));
+    private final Random random = new Random(FaultSeed.VALUE);
 
     /** Which machine each member is on. */
     private final TreeMap<Integer, Integer> on = new TreeMap<>();
@@ -53,33 +53,38 @@ class MembersIT {
     @Timeout(7200)
     void noWriteIsLostDuringMembershipChanges(@TempDir Path directory) {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, MACHINES)) {
-            for (int id = 1; id <= MACHINES; id++) {
-                if (id <= 3) {
-                    on.put(id, id);
-                } else {
-                    free.add(id);
-                }
-            }
-            on.keySet().forEach(id -> start(machines, id));
+            machines.start(Machines.line(1, 2, 3), List.of(1, 2, 3));
             machines.awaitServing(1, 2, 3);
             Writers writers = Writers.started(machines.addresses(1, 2, 3));
-            for (int round = 1; round <= rounds; round++) {
-                round(machines, writers);
-                if (round % ROUNDS_A_DEATH == 0) {
-                    leaderDies(machines, writers);
-                }
-                System.out.printf("members: round %d, now %s; longest pause of a client's writes:%n", round, on);
-                pauses.forEach((step, millis) -> System.out.printf("  %s: %s%n", step, inWords(millis)));
-            }
-            writers.awaitProgress(WRITES);
-            writers.stopAndCheck(on.values().stream()
-                    .map(machine -> machines.get(machine).peer())
-                    .toList());
+            changeMembersAndCheck(machines, writers, Integer.getInteger("members.rounds", 1));
             writers.close();
         }
     }
 
-    private void round(Machines machines, Writers writers) {
+    /** @param machines with the peers 1 to 3 serving on the first three */
+    void changeMembersAndCheck(Machines machines, Writers writers, int rounds) {
+        for (int id = 1; id <= MACHINES; id++) {
+            if (id <= 3) {
+                on.put(id, id);
+            } else {
+                free.add(id);
+            }
+        }
+        for (int round = 1; round <= rounds; round++) {
+            round(machines, writers, rounds);
+            if (round % ROUNDS_A_DEATH == 0) {
+                leaderDies(machines, writers);
+            }
+            System.out.printf("members: round %d, now %s; longest pause of a client's writes:%n", round, on);
+            pauses.forEach((step, millis) -> System.out.printf("  %s: %s%n", step, inWords(millis)));
+        }
+        writers.awaitProgress(WRITES);
+        writers.stopAndCheck(on.values().stream()
+                .map(machine -> machines.get(machine).peer())
+                .toList());
+    }
+
+    private void round(Machines machines, Writers writers, int rounds) {
         int first = add(machines);
         int second = add(machines);
         step(

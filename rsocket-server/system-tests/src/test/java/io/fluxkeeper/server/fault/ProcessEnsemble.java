@@ -84,11 +84,22 @@ final class ProcessEnsemble implements AutoCloseable {
         }
     }
 
-    /** Creates an ensemble with a proxy on every link between peers. */
+    /** Returns a view of the peers that run on the first three machines. The machines own their processes and ports. */
+    static ProcessEnsemble on(Machines machines) {
+        return new ProcessEnsemble(machines);
+    }
+
+    private ProcessEnsemble(Machines machines) {
+        ports = List.of();
+        peers.addAll(machines.peers(1, 2, 3));
+        machines.cables().forEach(cable -> links.add(new Link(cable.from().number, cable.to().number, cable.proxy())));
+    }
+
     static ProcessEnsemble ofSize(int size, Path directory, String... more) {
         return new ProcessEnsemble(size, false, CONSENSUS, directory, more).started(peer -> {});
     }
 
+    /** Creates an ensemble with a proxy on every link between peers. */
     static ProcessEnsemble behindProxies(Path directory, String... more) {
         return new ProcessEnsemble(true, CONSENSUS, directory, more).started(peer -> {});
     }

@@ -7,9 +7,13 @@ import static org.awaitility.Awaitility.await;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.fault.FaultSeed;
+import io.fluxkeeper.server.fault.FaultyProxy;
 import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -24,10 +28,9 @@ import reactor.core.publisher.Mono;
  * Workers, including the assigner, randomly join, die, or are cut off for twice their session timeout. The seed
  * determines the sequence of these events.
  */
-@Tag("slow")
-class PartitionRoundsIT {
+@Tag("long")
+public class PartitionRoundsIT {
     private static final int ROUNDS = Integer.getInteger("partition.rounds", 3);
-    private static final long SEED = Long.getLong("partition.seed", 1);
     private static final int PARTITIONS = 1_000;
     private static final int WORKERS_MAX = 8;
     private static final Duration SESSION = Duration.ofSeconds(2);
@@ -35,34 +38,54 @@ class PartitionRoundsIT {
     @RegisterExtension
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(3);
 
-    private record Member(String name, FluxkeeperClient client, Disposable work) {}
+    /** @param wires a proxy in front of each peer */
+    private record Member(FluxkeeperClient client, List<FaultyProxy> wires, Disposable work) {
 
-    private final Random random = new Random(SEED);
+        void close() {
+            work.dispose();
+            wires.forEach(FaultyProxy::heal);
+            client.close().block(SOON);
+            wires.forEach(FaultyProxy::close);
+        }
+    }
+
+    private final Random random = new Random(FaultSeed.VALUE);
     private final Partitions partitions = Partitions.of("/rounds", PARTITIONS);
     private final OwnershipTracker owners = new OwnershipTracker(PARTITIONS);
     private final List<Member> members = new ArrayList<>();
     private final List<Long> millisWithoutOwner = new ArrayList<>();
+    private List<HostPort> peers;
     private int joined;
     private int mustMove;
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void partitionsNeverHaveTwoOwnersAndMovesAreMinimal() {
-        System.out.printf("partition.seed=%d partition.rounds=%d%n", SEED, ROUNDS);
+        check(fluxkeeper.ensemble().addresses(), Collections.nCopies(ROUNDS, this::anyEvent));
+    }
+
+    /** One worker joins, one is cut off, and one dies. */
+    public void disturbWorkers(List<HostPort> addresses) {
+        check(addresses, List.of(this::join, this::pause, this::die));
+    }
+
+    private void check(List<HostPort> addresses, List<Runnable> events) {
+        peers = addresses;
+        try {
+            run(events);
+        } finally {
+            members.forEach(Member::close);
+        }
+    }
+
+    private void run(List<Runnable> events) {
         join();
         join();
         settle();
         int gainsBefore = owners.gains();
         mustMove = 0;
-        for (int round = 0; round < ROUNDS; round++) {
-            int what = random.nextInt(3);
-            if (members.size() < 2 || what == 0 && members.size() < WORKERS_MAX) {
-                join();
-            } else if (what == 1) {
-                die();
-            } else {
-                pause();
-            }
+        for (Runnable event : events) {
+            event.run();
             settle();
         }
         int moved = owners.gains() - gainsBefore;
@@ -70,7 +93,7 @@ class PartitionRoundsIT {
                 millisWithoutOwner.stream().mapToLong(Long::longValue).max().orElse(0);
         System.out.printf(
                 "%d rounds: %d moved, %d must; at work again after a loss within %d ms, with sessions of %d ms%n",
-                ROUNDS, moved, mustMove, slowest, SESSION.toMillis());
+                events.size(), moved, mustMove, slowest, SESSION.toMillis());
         System.out.println("each of them, in ms: " + millisWithoutOwner);
         members.forEach(member -> member.work().dispose());
 
@@ -78,10 +101,29 @@ class PartitionRoundsIT {
         assertThat((double) moved).isLessThanOrEqualTo(1.2 * mustMove);
     }
 
+    private void anyEvent() {
+        int what = random.nextInt(3);
+        if (members.size() < 2 || what == 0 && members.size() < WORKERS_MAX) {
+            join();
+        } else if (what == 1) {
+            die();
+        } else {
+            pause();
+        }
+    }
+
     private void join() {
-        FluxkeeperClient client = fluxkeeper.client(SESSION);
-        String name = "worker-" + joined++;
-        members.add(new Member(name, client, owners.work(partitions, client, Worker.named(name))));
+        List<FaultyProxy> wires =
+                peers.stream().map(peer -> new FaultyProxy(peer.port())).toList();
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(wires.stream().map(FaultyProxy::address).toArray(String[]::new))
+                .givenAddressesOnly()
+                .sessionTimeout(SESSION)
+                .requestTimeout(SOON)
+                .lasting()
+                .connect()
+                .block(SOON);
+        members.add(new Member(client, wires, owners.work(partitions, client, Worker.named("worker-" + joined++))));
         mustMove += PARTITIONS / members.size();
     }
 
@@ -90,12 +132,12 @@ class PartitionRoundsIT {
         Member victim = members.remove(random.nextInt(members.size()));
         int had = (PARTITIONS + members.size()) / (members.size() + 1);
         mustMove += had;
-        fluxkeeper.cutOff(victim.client());
+        victim.wires().forEach(FaultyProxy::cut);
         victim.work().dispose();
         long cut = System.nanoTime();
         await().atMost(SOON).until(() -> owners.owned() == PARTITIONS);
         millisWithoutOwner.add((System.nanoTime() - cut) / 1_000_000);
-        fluxkeeper.close(victim.client());
+        victim.close();
     }
 
     private void pause() {
@@ -105,12 +147,12 @@ class PartitionRoundsIT {
         int gainsBefore = owners.gains();
         Mono<Long> enough = Mono.delay(SESSION.multipliedBy(2)).cache();
         enough.subscribe();
-        fluxkeeper.cutOff(paused.client());
+        paused.wires().forEach(FaultyProxy::cut);
         long cut = System.nanoTime();
         await().atMost(SOON).until(() -> owners.gains() >= gainsBefore + had && owners.owned() == PARTITIONS);
         millisWithoutOwner.add((System.nanoTime() - cut) / 1_000_000);
         enough.block(SOON);
-        fluxkeeper.reconnect(paused.client());
+        paused.wires().forEach(FaultyProxy::heal);
     }
 
     /** Waits until every worker is processing a fair share of the partitions. */

@@ -28,11 +28,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /**
@@ -41,16 +40,9 @@ import reactor.core.publisher.Flux;
  * size.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("slow")
-class StreamCutsIT {
-    private static final int WRITES = Integer.getInteger("streams.writes", 6_000);
-    private static final int CUTS = Integer.getInteger("streams.cuts", 20);
+@Tag("long")
+public class StreamCutsIT {
     private static final int WRITERS = 8;
-    private static final int WRITES_EACH = WRITES / WRITERS;
-
-    /** Observation rounds. Each lasts until the next marker, so that even a slow machine produces enough markers. */
-    private static final int ROUNDS = CUTS / 10 + 1;
-
     private static final String TOP = "/watched";
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -60,21 +52,42 @@ class StreamCutsIT {
     private final List<FaultyProxy> wires = new ArrayList<>();
     private final List<TreeWriter> writers = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
-    private EmbeddedEnsemble ensemble;
     private FluxkeeperClient client;
-    private String[] direct;
     private Zxid start;
 
-    @BeforeEach
-    void start() throws Exception {
-        ensemble = EmbeddedEnsemble.start(3).block(PATIENCE);
-        ensemble.ready().block(PATIENCE);
-        direct = ensemble.addresses().stream().map(HostPort::toString).toArray(String[]::new);
-        for (HostPort address : ensemble.addresses()) {
+    @Test
+    void watchesAndObservationsSurviveCuts() {
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3).block(PATIENCE);
+        try {
+            ensemble.ready().block(PATIENCE);
+            cutStreams(
+                    Integer.getInteger("streams.writes", 6_000),
+                    Integer.getInteger("streams.cuts", 20),
+                    ensemble.addresses());
+        } finally {
+            ensemble.close().block(PATIENCE);
+        }
+    }
+
+    /** Makes that many writes and cuts under a watch, and again under an observation. */
+    public void cutStreams(int writes, int cuts, List<HostPort> addresses) {
+        try {
+            connect(addresses);
+            checkWatch(writes / WRITERS, cuts);
+            checkObservation(writes / WRITERS, cuts);
+        } finally {
+            disconnect();
+        }
+    }
+
+    private void connect(List<HostPort> addresses) {
+        String[] direct = addresses.stream().map(HostPort::toString).toArray(String[]::new);
+        for (HostPort address : addresses) {
             wires.add(FaultyProxy.withSmallBuffers(address.port()));
         }
         client = FluxkeeperClient.builder()
                 .addresses(wires.stream().map(FaultyProxy::address).toArray(String[]::new))
+                .givenAddressesOnly()
                 .retryDelay(Duration.ofMillis(5), Duration.ofMillis(50))
                 .connect()
                 .block(PATIENCE);
@@ -89,25 +102,23 @@ class StreamCutsIT {
         }
     }
 
-    @AfterEach
-    void stop() throws Exception {
+    private void disconnect() {
         writers.forEach(TreeWriter::close);
-        client.close().block(PATIENCE);
-        for (FaultyProxy wire : wires) {
-            wire.close();
+        if (client != null) {
+            client.close().block(PATIENCE);
         }
-        ensemble.close().block(PATIENCE);
+        wires.forEach(FaultyProxy::close);
     }
 
-    @Test
-    void aWatchGetsEveryChangeOnceAndInOrder() throws Exception {
+    /** A watch gets every change once and in order. */
+    private void checkWatch(int writesEach, int cuts) {
         List<String> got = Collections.synchronizedList(new ArrayList<>());
         List<Throwable> failures = new CopyOnWriteArrayList<>();
-        client.watch(WatchSpec.subtree(TOP).after(start).includingData())
+        Disposable watch = client.watch(WatchSpec.subtree(TOP).after(start).includingData())
                 .map(StreamCutsIT::told)
                 .subscribe(got::add, failures::add);
 
-        writeAndCut(WRITES_EACH, CUTS);
+        writeAndCut(writesEach, cuts);
 
         List<String> committed = committed().stream()
                 .map(write -> told(write.zxid(), write.type(), write.path(), write.data()))
@@ -115,11 +126,12 @@ class StreamCutsIT {
         await().atMost(PATIENCE).until(() -> got.size() >= committed.size() || !failures.isEmpty());
         assertThat(failures).isEmpty();
         assertThat(got).isEqualTo(committed);
-        System.out.printf("stream cuts: cuts=%d changes=%d, all received, in order%n", CUTS, committed.size());
+        watch.dispose();
+        System.out.printf("stream cuts: cuts=%d changes=%d, all received, in order%n", cuts, committed.size());
     }
 
-    @Test
-    void observedStateMatchesTheTreeAtEveryMarker() throws Exception {
+    /** The observed state matches the tree at every marker. */
+    private void checkObservation(int writesEach, int cuts) {
         Map<Zxid, TreeMap<String, String>> atMarkers = new ConcurrentSkipListMap<>();
         List<Throwable> failures = new CopyOnWriteArrayList<>();
         AtomicBoolean over = new AtomicBoolean();
@@ -136,9 +148,11 @@ class StreamCutsIT {
         states.subscribe(event -> {}, failures::add);
         ZnodeCache cache = client.cache(ObserveSpec.subtree(TOP).includingData());
 
-        for (int round = 1; round <= ROUNDS; round++) {
+        // Each round lasts until the next marker, so that even a slow machine produces enough markers.
+        int rounds = cuts / 10 + 1;
+        for (int round = 1; round <= rounds; round++) {
             int markers = round;
-            writeAndCut(share(WRITES_EACH, round), share(CUTS, round));
+            writeAndCut(share(writesEach, round, rounds), share(cuts, round, rounds));
             await().atMost(PATIENCE).until(() -> atMarkers.size() >= markers || !failures.isEmpty());
         }
         over.set(true);
@@ -150,7 +164,7 @@ class StreamCutsIT {
         TreeMap<String, String> tree = standing();
         TreeMap<String, String> cached = new TreeMap<>();
         int next = 0;
-        assertThat(atMarkers).hasSizeGreaterThan(CUTS / 10);
+        assertThat(atMarkers).hasSizeGreaterThan(cuts / 10);
         for (Map.Entry<Zxid, TreeMap<String, String>> marker : atMarkers.entrySet()) {
             while (next < committed.size() && !committed.get(next).zxid().isAfter(marker.getKey())) {
                 apply(committed.get(next++), tree);
@@ -164,15 +178,15 @@ class StreamCutsIT {
         assertThat(cached).isEqualTo(tree);
         System.out.printf(
                 "stream cuts: cuts=%d changes=%d markers=%d, exact at each%n",
-                CUTS, committed.size(), atMarkers.size());
+                cuts, committed.size(), atMarkers.size());
     }
 
     /** Returns one round's share of a total. */
-    private static int share(int whole, int round) {
-        return whole * round / ROUNDS - whole * (round - 1) / ROUNDS;
+    private static int share(int whole, int round, int rounds) {
+        return whole * round / rounds - whole * (round - 1) / rounds;
     }
 
-    private void writeAndCut(int writesEach, int cuts) throws InterruptedException {
+    private void writeAndCut(int writesEach, int cuts) {
         List<Throwable> failures = new CopyOnWriteArrayList<>();
         AtomicBoolean done = new AtomicBoolean();
         Flux.fromIterable(writers)

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gradle selects the highest version of each jar that anything asks for, even under a platform. */
-@Tag("slow")
+@Tag("long")
 class GradleIT {
     /** Groups of jars that work together only at the same version. */
     private static final List<String> FAMILIES =

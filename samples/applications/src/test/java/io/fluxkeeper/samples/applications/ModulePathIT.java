@@ -12,12 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.spi.ToolProvider;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles and runs applications as modules that require nothing but Fluxkeeper. */
 @Tag("slow")
@@ -28,16 +26,34 @@ class ModulePathIT {
     @TempDir
     Path directory;
 
-    @BeforeAll
-    @Timeout(660)
-    static void buildWithGradle() throws Exception {
-        GradleBuild.runOnce();
+    @Test
+    void theClientWorks() throws Exception {
+        runClient("plain");
     }
 
-    /** The first has Netty 4.2, whose modules are explicit, and the second 4.1, whose modules are automatic. */
-    @ParameterizedTest
-    @ValueSource(strings = {"plain", "gradle-plain"})
-    void theClientWorks(String name) throws Exception {
+    @Test
+    void anEmbeddedPeerWorks() throws Exception {
+        runEmbeddedPeer("embedded");
+    }
+
+    /** Gradle's client has Netty 4.1, whose modules are automatic, whereas those of 4.2 are explicit. */
+    @Tag("long")
+    @Timeout(780)
+    @Test
+    void theClientWorksWithGradle() throws Exception {
+        GradleBuild.runOnce();
+        runClient("gradle-plain");
+    }
+
+    @Tag("long")
+    @Timeout(780)
+    @Test
+    void anEmbeddedPeerWorksWithGradle() throws Exception {
+        GradleBuild.runOnce();
+        runEmbeddedPeer("gradle-embedded");
+    }
+
+    private void runClient(String name) throws Exception {
         Path module = compile("plain", name, "module example { requires io.fluxkeeper.client; }");
         FluxkeeperServer peer = FluxkeeperServer.builder().start().block(DEADLINE);
         try (RunningApplication application = RunningApplication.startModule(
@@ -48,9 +64,7 @@ class ModulePathIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"embedded", "gradle-embedded"})
-    void anEmbeddedPeerWorks(String name) throws Exception {
+    private void runEmbeddedPeer(String name) throws Exception {
         Path module = compile("embedded", name, "open module example { requires io.fluxkeeper.server; }");
         try (RunningApplication application = RunningApplication.startModule(module, name, List.of())) {
             application.await("done"::equals, DEADLINE);

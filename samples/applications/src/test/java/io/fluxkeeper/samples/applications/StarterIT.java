@@ -15,10 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests applications that use the published starter, against a TLS peer started by the distribution's launcher. */
 @Timeout(120)
@@ -31,12 +30,6 @@ class StarterIT {
     private static Path certificate;
     private static Process peer;
     private static String address;
-
-    @BeforeAll
-    @Timeout(660)
-    static void buildWithGradle() throws Exception {
-        GradleBuild.runOnce();
-    }
 
     @BeforeAll
     static void startPeer(@TempDir Path directory) throws Exception {
@@ -66,9 +59,27 @@ class StarterIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"starter-boot-3", "starter-boot-4", "gradle-starter-boot-3"})
-    void theApplicationsLibrariesWorkAndHostNamesAreVerified(String name) throws Exception {
+    @Test
+    void worksWithSpringBoot3() throws Exception {
+        checkLibrariesAndHostNames("starter-boot-3");
+    }
+
+    @Test
+    @Tag("long")
+    void worksWithSpringBoot4() throws Exception {
+        checkLibrariesAndHostNames("starter-boot-4");
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(780)
+    void worksWithGradle() throws Exception {
+        GradleBuild.runOnce();
+        checkLibrariesAndHostNames("gradle-starter-boot-3");
+    }
+
+    /** The application's own libraries work, and host names are verified. */
+    private static void checkLibrariesAndHostNames(String name) throws Exception {
         List<String> arguments = List.of(
                 "--server.address=127.0.0.1",
                 "--server.port=0",
