@@ -96,7 +96,7 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
                 "code",
                 "preview",
                 "limit"));
-        RevertRequest request = RevertRequest.parse(query, pathsIn(change));
+        RevertRequest request = RevertRequest.parse(query, change.text(AdminWrite.BODY_BYTES_MAX));
         if (RevertRequest.isSet(query, "preview")) {
             return preview(request, query);
         }
@@ -112,12 +112,6 @@ public record RevertPage(LocalPast past) implements AdminEndpoint {
             }
             return new RevertRun(planned, limit, write -> past.submit(write, change.who())).apply();
         }));
-    }
-
-    /** Earlier releases ignored the body, so a script may send one such as an empty JSON object. */
-    private static String pathsIn(AdminWrite change) {
-        String body = change.text(AdminWrite.BODY_BYTES_MAX);
-        return body.strip().equals("{}") ? "" : body;
     }
 
     private static AdminRequestException outdated(PlannedRevert planned) {

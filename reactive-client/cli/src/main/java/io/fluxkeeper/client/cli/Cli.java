@@ -84,7 +84,6 @@ public final class Cli {
             if (misplaced.isPresent()) {
                 return usageError(commandLine, misplaced.get(), console);
             }
-            ProgramArguments.warning(parsed).ifPresent(console::printError);
             String mistaken = UsageErrors.hostAfterHelpError(parsed);
             return mistaken == null
                     ? new CommandLine.RunLast().execute(parsed)

@@ -91,18 +91,8 @@ class LockCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            lock /a JOB x -s           | x    | -s/--shared
-            lock /a JOB x -w 1m        | x    | -w/--wait
-            lock /a JOB x --timeout=1m | x    | --timeout
-            lock /a JOB x -sn          | x    | -s/--shared
-            lead /a JOB x --name me    | x    | --name
-            lock /a -s JOB x           | x    |
-            lock -w 1m /a JOB x        | x    |
-            lock -s /a -- JOB x -s     | x -s |
-            """)
-    void optionsAfterTheProgramKeepTheirReleasedMeaningWithAWarning(String line, String passed, String warned)
-            throws IOException {
+    @CsvSource({"lock /a -s JOB x, x", "lock -w 1m /a JOB x, x", "lock -s /a -- JOB x -s, x -s"})
+    void theProgramGetsItsArguments(String line, String passed) throws IOException {
         Path job = Files.writeString(directory.resolve("job"), "printf %s \"$*\" > " + log());
 
         assertThat(run(line.replace("JOB", "sh " + job).split(" ")))
@@ -110,11 +100,6 @@ class LockCommandTest {
                 .isZero();
 
         assertThat(logged()).isEqualTo(passed);
-        if (warned == null) {
-            assertThat(said.toString(UTF_8)).doesNotContain("warning");
-        } else {
-            assertThat(said.toString(UTF_8)).contains("warning: " + warned + " is read as an option of fluxkeeper");
-        }
     }
 
     @ParameterizedTest
@@ -181,8 +166,17 @@ class LockCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"lock /a true --leave-background", "lock /a true -s -E 5", "mirror --once /a file true --delete"})
-    void otherOptionsAfterTheProgramAreUsageErrors(String line) {
+    @CsvSource({
+        "lock /a true x -s",
+        "lock /a true x --timeout=1m",
+        "lock /a true -sn",
+        "lead /a true --name me",
+        "watch /a true --count 1",
+        "lock /a true --leave-background",
+        "lock /a true -s -E 5",
+        "mirror --once /a file true --delete"
+    })
+    void optionsAfterTheProgramAreUsageErrors(String line) {
         assertThat(run(line.split(" "))).isEqualTo(2);
         assertThat(said.toString(UTF_8)).contains("must come before the program's name");
     }
