@@ -44,7 +44,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- The tests, also those of 0.6.0 in .ci/compatibility, set ACLs with it. -->
+    <!-- The tests set ACLs with it. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>

@@ -6,10 +6,10 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.released.ReleasedPrograms;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,20 +18,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests that a peer starts with the flags and configuration file of a released version. An obsolete key is still
- * accepted, and logged by name.
- */
+/** A peer starts with the flags and the configuration file of the last release. */
 class ReleasedConfigurationTest {
+    private static final String FILE = ReleasedPrograms.file("server.yaml").toString();
+
     private final List<ServerConfig> played = new ArrayList<>();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    @ParameterizedTest
-    @MethodSource("io.fluxkeeper.core.released.ReleasedData#commits")
-    void everyReleasedConfigKeyIsAccepted(String commit) {
-        ServerConfig config = configOf("--config", file(commit));
+    @Test
+    void everyReleasedConfigKeyIsAccepted() {
+        ServerConfig config = configOf("--config", FILE);
 
         assertThat(config.id()).isEqualTo(new PeerId(2));
         assertThat(config.ensemble()).hasSize(3);
@@ -45,12 +42,6 @@ class ReleasedConfigurationTest {
         assertThat(config.timing().tickTime()).isEqualTo(Duration.ofMillis(20));
         assertThat(config.requestBytesMax()).isEqualTo(1 << 20);
         assertThat(config.historyEntriesKept()).isEqualTo(100_001);
-    }
-
-    @Test
-    void keysAddedAfterTheFirstReleaseTakeEffect() {
-        ServerConfig config = configOf("--config", file("5cbbbc4"));
-
         assertThat(config.zooKeeper()).hasToString("127.0.0.1:7481");
         assertThat(config.webSocketOrigins()).containsExactly("http://localhost:*", "https://app.example");
         assertThat(config.connectionsMax()).isEqualTo(10_004);
@@ -62,7 +53,7 @@ class ReleasedConfigurationTest {
     void everyReleasedFlagIsAccepted() {
         ServerConfig config = configOf(
                 "--config",
-                file("5cbbbc4"),
+                FILE,
                 "--id=3",
                 "--ensemble=1=127.0.0.1:8501:8401,2=127.0.0.1:8502:8402,3=127.0.0.1:8503:8403",
                 "--data=elsewhere",
@@ -136,16 +127,5 @@ class ReleasedConfigurationTest {
                         (server, timeout, ended) -> server.kill().subscribe(),
                         played::add)
                 .run(arguments);
-    }
-
-    private static String file(String commit) {
-        try {
-            return Path.of(ReleasedConfigurationTest.class
-                            .getResource("/released/" + commit + "/server.yaml")
-                            .toURI())
-                    .toString();
-        } catch (URISyntaxException e) {
-            throw new AssertionError(e);
-        }
     }
 }

@@ -2,7 +2,6 @@ package io.fluxkeeper.server.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fluxkeeper.server.released.EarlierJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,18 +69,21 @@ final class ApiDocument {
 
     /** Compares a response with the documented one, and binds new placeholders. */
     static void match(String documented, String actual, Map<String, String> learned) throws IOException {
-        match("", JSON.readTree(documented), JSON.readTree(actual), learned, documented + "\n" + actual);
+        match("", JSON.readTree(documented), JSON.readTree(actual), true, learned, documented + "\n" + actual);
     }
 
     /** Like {@link #match}, but for an earlier version's document, so the response may have additional fields. */
     static void matchEarlier(String documented, String actual, Map<String, String> learned) throws IOException {
-        JsonNode earlier = JSON.readTree(documented);
-        JsonNode seen = EarlierJson.seenIn(JSON.readTree(actual), earlier);
-        match("", earlier, seen, learned, documented + "\n" + actual);
+        match("", JSON.readTree(documented), JSON.readTree(actual), false, learned, documented + "\n" + actual);
     }
 
     private static void match(
-            String where, JsonNode documented, JsonNode actual, Map<String, String> learned, String both) {
+            String where,
+            JsonNode documented,
+            JsonNode actual,
+            boolean exact,
+            Map<String, String> learned,
+            String both) {
         if (documented.isTextual()
                 && PLACEHOLDER.matcher(documented.textValue()).matches()) {
             String name =
@@ -93,14 +95,15 @@ final class ApiDocument {
         } else if (documented.isObject()) {
             same(actual.isObject(), where, both);
             Set<String> fields = difference(documented, actual);
+            fields.removeIf(field -> !exact && !documented.has(field));
             same(fields.isEmpty(), (where.isEmpty() ? "the top" : where) + ", fields " + fields, both);
             fields(documented)
                     .forEach(field ->
-                            match(where + "." + field, documented.get(field), actual.get(field), learned, both));
+                            match(where + "." + field, documented.get(field), actual.get(field), exact, learned, both));
         } else if (documented.isArray()) {
             same(actual.isArray() && documented.size() == actual.size(), where, both);
             for (int i = 0; i < documented.size(); i++) {
-                match(where + "[" + i + "]", documented.get(i), actual.get(i), learned, both);
+                match(where + "[" + i + "]", documented.get(i), actual.get(i), exact, learned, both);
             }
         } else {
             same(documented.equals(actual), where, both);

@@ -23,6 +23,7 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.released.ReleasedPrograms;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,7 +33,6 @@ import io.rsocket.RSocketErrorException;
 import io.rsocket.transport.netty.client.TcpClientTransport;
 import io.rsocket.util.DefaultPayload;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,8 +47,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 /**
@@ -99,22 +97,17 @@ class ApiDocumentTest {
     }
 
     /** Existing clients must keep working: documented responses may gain fields, but must not change otherwise. */
-    @ParameterizedTest
-    @MethodSource("io.fluxkeeper.core.released.ReleasedData#commits")
-    void everyReleasedExampleStillBehavesAsDocumented(String commit) throws Exception {
-        String released;
-        try (InputStream document = ApiDocumentTest.class.getResourceAsStream("/released/" + commit + "/api.md")) {
-            released = withTodaysSemantics(new String(document.readAllBytes(), UTF_8));
-        }
+    @Test
+    void everyReleasedExampleStillBehavesAsDocumented() throws Exception {
+        String released = withTodaysSemantics(Files.readString(ReleasedPrograms.file("api.md")));
         onAFreshServer(
                 client -> replay(client, ApiDocument.examples(released), ApiDocument::matchEarlier, example -> {}));
     }
 
-    /** Substitutes the current semantics version, which a new ensemble always has, and its initial undoBytesMax. */
+    /** Substitutes the current semantics version, which a new ensemble always has. */
     private static String withTodaysSemantics(String document) {
-        return document.replace("\"undoBytesMax\", \"value\": \"134217728\"", "\"undoBytesMax\", \"value\": \"0\"")
-                .replaceAll(
-                        "(\"semanticsVersion\"(?:, \"value\")?: \"|\"knows\": )\\d+", "$1" + SemanticsVersion.known());
+        return document.replaceAll(
+                "(\"semanticsVersion\"(?:, \"value\")?: \"|\"knows\": )\\d+", "$1" + SemanticsVersion.known());
     }
 
     private interface Replay {

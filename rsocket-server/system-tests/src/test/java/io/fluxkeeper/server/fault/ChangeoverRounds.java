@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.TestPorts;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,21 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Processes that use Curator's recipes and processes that use ours contend for the same paths. Each round kills one of
- * them, and every third round also kills the ensemble's leader. {@code -Dchangeover.released=JAR} adds a process with
- * a released client on all paths. {@code -Dchangeover.early=JAR} adds one with the client of 5cbbbc4, which can share
- * only two of the paths with Curator.
+ * them, and every third round also kills the ensemble's leader.
  */
 class ChangeoverRounds {
     private static final int ROUNDS = Integer.getInteger("changeover.rounds", 4);
-    private static final String RELEASED = System.getProperty("changeover.released");
-    private static final String EARLY = System.getProperty("changeover.early");
     private static final Duration PATIENCE = Duration.ofSeconds(180);
 
     /** Acquisitions required of each process on each path between two kills. */
@@ -77,18 +71,8 @@ class ChangeoverRounds {
 
     private void startAll(String addresses, String zooKeeperAddresses) {
         for (int i = 0; i < 2; i++) {
-            instances.add(
-                    new Instance(ChangeoverWorker.CURATOR, CLASS_PATH, zooKeeperAddresses, ChangeoverWorker.PATHS));
-            instances.add(new Instance("ours", CLASS_PATH, addresses, ChangeoverWorker.PATHS));
-        }
-        startReleased("released", RELEASED, addresses, ChangeoverWorker.PATHS);
-        startReleased("early", EARLY, addresses, List.of("/selector", "/mutex"));
-    }
-
-    private void startReleased(String name, @Nullable String jar, String addresses, List<String> paths) {
-        if (jar != null) {
-            assertThat(Path.of(jar)).exists();
-            instances.add(new Instance(name, jar + File.pathSeparator + CLASS_PATH, addresses, paths));
+            instances.add(new Instance(ChangeoverWorker.CURATOR, zooKeeperAddresses));
+            instances.add(new Instance("ours", addresses));
         }
     }
 
@@ -96,7 +80,7 @@ class ChangeoverRounds {
     private void awaitTurns() throws IOException {
         Map<String, Callable<Boolean>> goals = new LinkedHashMap<>();
         for (Instance instance : instances) {
-            for (String path : instance.paths) {
+            for (String path : ChangeoverWorker.PATHS) {
                 long wanted = instance.turns(path) + TURNS;
                 goals.put(instance.log.getFileName() + " has turns at " + path, () -> instance.turns(path) >= wanted);
             }
@@ -106,16 +90,14 @@ class ChangeoverRounds {
 
     /** A worker process and its replacements. */
     private final class Instance {
-        private final List<String> paths;
         private final Path log;
         private final Launcher command;
         private ChildProcess process;
 
-        Instance(String library, String classPath, String addresses, List<String> paths) {
-            this.paths = paths;
+        Instance(String library, String addresses) {
             log = directory.resolve(library + "-" + instances.size());
-            command = Launcher.java("-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", classPath)
-                    .arguments(ChangeoverWorker.class.getName(), library, addresses, directory, paths)
+            command = Launcher.java("-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH)
+                    .arguments(ChangeoverWorker.class.getName(), library, addresses, directory)
                     .appendOutputTo(log);
             process = command.start();
         }

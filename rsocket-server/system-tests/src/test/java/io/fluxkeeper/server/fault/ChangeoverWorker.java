@@ -5,9 +5,9 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.server.recipe.CuratorRecipe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,10 +26,8 @@ import reactor.core.scheduler.Schedulers;
 /**
  * A process that repeatedly contends for all {@link #PATHS}, with Curator's recipes or with ours. The holder also takes
  * an OS file lock, which is released at once if the process is killed. If the file lock is already held, mutual
- * exclusion is broken. Prints a line per acquisition, and exits when standard input closes. Uses only the client API of
- * 5cbbbc4.
+ * exclusion is broken. Prints a line per acquisition, and exits when standard input closes.
  */
-@SuppressWarnings("deprecation") // also runs with the client of an earlier release
 final class ChangeoverWorker {
     static final List<String> PATHS = List.of("/latch", "/selector", "/mutex", "/read-write");
     static final String CURATOR = "curator";
@@ -48,10 +46,10 @@ final class ChangeoverWorker {
 
     private ChangeoverWorker() {}
 
-    /** @param args {@link #CURATOR} or another word, addresses, the directory of the files to lock, paths */
+    /** @param args {@link #CURATOR} or another word, addresses, the directory of the files to lock */
     public static void main(String[] args) throws IOException {
         Recipes recipes = args[0].equals(CURATOR) ? curators(args[1]) : ours(args[1]);
-        for (String path : List.of(args).subList(3, args.length)) {
+        for (String path : PATHS) {
             new Thread(() -> contend(recipes, path, Path.of(args[2] + path))).start();
         }
         System.in.readAllBytes();
@@ -84,10 +82,10 @@ final class ChangeoverWorker {
         return (path, shared, work) -> {
             Mono<?> turn = Mono.fromRunnable(work).subscribeOn(Schedulers.boundedElastic());
             if (path.equals("/latch") || path.equals("/selector")) {
-                Elections.of(client).lead(path, term -> turn).blockLast();
+                Election.of(path).lead(client, term -> turn).blockLast();
             } else {
-                Locks.of(client)
-                        .using(shared ? LockSpec.shared(path) : LockSpec.exclusive(path), fence -> turn)
+                DistributedLock.of(shared ? LockSpec.shared(path) : LockSpec.exclusive(path))
+                        .using(client, fence -> turn)
                         .blockLast();
             }
         };

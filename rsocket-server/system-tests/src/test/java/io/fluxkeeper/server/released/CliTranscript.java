@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
  * A transcript of CLI commands run in sequence against a fresh peer. A line that starts with {@code $} is a command. It
@@ -102,7 +103,7 @@ final class CliTranscript {
     }
 
     /** A new ensemble accepts setting changes only after it raises its semantics version, shortly after startup. */
-    private static void awaitNewestSettings(String address) {
+    static void awaitNewestSettings(String address) {
         long end = System.nanoTime() + SOON.toNanos();
         while (run("settings sessionsMax=100000", address, Path.of("")).code() != 0) {
             if (System.nanoTime() > end) {
@@ -111,7 +112,20 @@ final class CliTranscript {
         }
     }
 
+    /** Runs a command that must succeed, and returns its output without masking anything. */
+    static List<String> output(String command, String address) {
+        Ran ran = run(command, address, Path.of(""), printed -> printed.lines().toList());
+        if (ran.code() != 0) {
+            throw new IllegalStateException(String.join("\n", ran.lines()));
+        }
+        return ran.output();
+    }
+
     private static Ran run(String command, String address, Path token) {
+        return run(command, address, token, printed -> masked(printed, address));
+    }
+
+    private static Ran run(String command, String address, Path token, Function<String, List<String>> lines) {
         String[] parts = command.split(READS, 2);
         List<String> words = new ArrayList<>(List.of("-c", address));
         words.addAll(List.of(parts[0].split(" ")));
@@ -127,17 +141,18 @@ final class CliTranscript {
                 new PrintStream(out, false, StandardCharsets.UTF_8),
                 new PrintStream(err, false, StandardCharsets.UTF_8),
                 new AtomicBoolean());
-        return new Ran(command, lines(out, address), lines(err, address), code);
+        return new Ran(
+                command,
+                lines.apply(out.toString(StandardCharsets.UTF_8)),
+                lines.apply(err.toString(StandardCharsets.UTF_8)),
+                code);
     }
 
-    private static List<String> lines(ByteArrayOutputStream printed, String address) {
-        return printed.toString(StandardCharsets.UTF_8)
-                .replace(address, "ADDRESS")
+    private static List<String> masked(String printed, String address) {
+        return printed.replace(address, "ADDRESS")
                 .replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z", "TIME")
                 .replaceAll("(?<=\"[cm]time\":)\\d+", "\"TIME\"")
-                .replaceAll(
-                        "(?m)^\\d+:\\d+(\\+\\d+)?@[0-9a-f]{8}(?= )",
-                        "ZXID") // watch prints a position where it once printed a zxid
+                .replaceAll("(?m)^\\d+:\\d+(\\+\\d+)?@[0-9a-f]{8}(?= )", "ZXID") // a position of watch
                 .replaceAll("\\b\\d+:\\d+\\b", "ZXID")
                 .replaceAll("@[0-9a-f]{8}(?=\")", "@HASH")
                 .replaceAll("(?<=\"version\":)\"[^\"]+\"", "\"VERSION\"")

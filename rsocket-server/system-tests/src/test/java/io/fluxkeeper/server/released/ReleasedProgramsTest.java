@@ -5,32 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fluxkeeper.core.released.PublicApi;
-import io.fluxkeeper.core.released.ReleasedData;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fluxkeeper.server.released.CliTranscript.Ran;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks compatibility with programs written for a released version: classes and their members; the commands, flags,
- * output and exit codes of the command line; and the output of ZooKeeper's four-letter words. Additions are allowed. If
- * this test fails, keep the item that it names, alongside any replacement.
+ * Replays what scripts rely on in the last release: the commands, flags, output and exit codes of the command line, and the output of
+ * ZooKeeper's four-letter words. Additions are allowed. Any other difference needs a step in the upgrade guide.
  */
 @Tag("slow")
 class ReleasedProgramsTest {
-    private static final String COMMITS = "io.fluxkeeper.core.released.ReleasedData#commits";
     private static final Pattern FLAG = Pattern.compile("(?<![\\w-])(--[a-zA-Z][\\w-]*|-[a-zA-Z](?![\\w-]))");
     /** The exit code for an error from the service, whose message names the error code. Other wording may change. */
     private static final int REFUSED = 1;
@@ -39,45 +33,18 @@ class ReleasedProgramsTest {
     private static final Pattern SETTINGS = Pattern.compile("^(--json )?settings");
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    @ParameterizedTest
-    @MethodSource(COMMITS)
-    void publicApiIsBackwardCompatible(String commit) throws IOException {
-        assertThat(PublicApi.removedSince("/released/" + commit + "/api.txt"))
-                .as("removed from the public API, or changed")
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @MethodSource("commitsWithSimulation")
-    void simulationApiIsBackwardCompatible(String commit) throws IOException {
-        assertThat(PublicApi.removedSince("/released/" + commit + "/simulated-api.txt"))
-                .as("removed from the simulation's API, or changed")
-                .isEmpty();
-    }
-
-    static Stream<String> commitsWithSimulation() {
-        return ReleasedData.commitsSince("31d7d29");
-    }
-
-    @ParameterizedTest
-    @MethodSource("commitsWithZooKeepersPort")
-    void fourLetterWordsAreBackwardCompatible(String commit) throws IOException {
-        List<String> gone = new ArrayList<>(released(commit, "words.txt"));
+    @Test
+    void fourLetterWordsAreBackwardCompatible() throws IOException {
+        List<String> gone = new ArrayList<>(Files.readAllLines(ReleasedPrograms.file("words.txt")));
         gone.removeAll(ZooKeeperWords.lines());
 
         assertThat(gone).as("removed from the four-letter words, or changed").isEmpty();
     }
 
-    /** Returns all releases except the first. */
-    static Stream<String> commitsWithZooKeepersPort() {
-        return ReleasedData.commits().skip(1);
-    }
-
-    @ParameterizedTest
-    @MethodSource(COMMITS)
+    @Test
     @Timeout(300) // replays a whole transcript
-    void cliCommandsAreBackwardCompatible(String commit) throws IOException {
-        List<Ran> before = CliTranscript.read(withTodaysUndoLimit(withoutLeakedLockPaths(released(commit, "cli.txt"))));
+    void cliCommandsAreBackwardCompatible() throws IOException {
+        List<Ran> before = CliTranscript.read(Files.readAllLines(ReleasedPrograms.file("cli.txt")));
         List<Ran> today = CliTranscript.run(before.stream().map(Ran::command).toList());
 
         List<String> broken = new ArrayList<>();
@@ -85,21 +52,6 @@ class ReleasedProgramsTest {
             compare(before.get(i), today.get(i), broken);
         }
         assertThat(broken).as("removed from the command line, or changed").isEmpty();
-    }
-
-    /** A new ensemble of 0.5.0 started with a limit on its undo log. */
-    private static List<String> withTodaysUndoLimit(List<String> transcript) {
-        return transcript.stream()
-                .map(line -> line.replaceFirst("(?<name>undoBytesMax(?: +|\",\"value\":))134217728", "${name}0"))
-                .toList();
-    }
-
-    /** Releases up to 0.4.0 left the two paths of the transcript's locks behind, and their status counted them. */
-    private static List<String> withoutLeakedLockPaths(List<String> transcript) {
-        boolean locks = transcript.contains("$ lock /locks/a -- true");
-        return transcript.stream()
-                .map(line -> locks ? line.replace("\"watches\":0,\"znodes\":10,", "\"watches\":0,\"znodes\":8,") : line)
-                .toList();
     }
 
     private static void compare(Ran before, Ran today, List<String> broken) throws IOException {
@@ -117,11 +69,10 @@ class ReleasedProgramsTest {
                     .forEach(column -> broken.add(command + "no column " + column));
         } else if (SETTINGS.matcher(before.command()).find()) {
             List<String> rows = rows(before.output(), before.output());
-            if (!seen(rows(today.output(), before.output()), rows, command, broken)
-                    .equals(rows)) {
+            if (!seen(rows(today.output(), before.output()), rows).equals(rows)) {
                 broken.add(command + "prints " + today.output() + ", was " + before.output());
             }
-        } else if (!seen(today.output(), before.output(), command, broken).equals(before.output())) {
+        } else if (!seen(today.output(), before.output()).equals(before.output())) {
             broken.add(command + "prints " + today.output() + ", was " + before.output());
         } else if (before.code() == REFUSED
                 && !found(REFUSAL, today.complaints()).equals(found(REFUSAL, before.complaints()))) {
@@ -144,18 +95,23 @@ class ReleasedProgramsTest {
     }
 
     /** Reduces JSON lines to the fields that the release had. */
-    private static List<String> seen(List<String> today, List<String> before, String command, List<String> broken)
-            throws JsonProcessingException {
+    private static List<String> seen(List<String> today, List<String> before) throws JsonProcessingException {
         List<String> seen = new ArrayList<>(today);
         for (int i = 0; i < Math.min(today.size(), before.size()); i++) {
             if (today.get(i).startsWith("{") && before.get(i).startsWith("{")) {
-                JsonNode actual = JSON.readTree(today.get(i));
-                JsonNode earlier = JSON.readTree(before.get(i));
-                EarlierJson.gone(actual, earlier).forEach(field -> broken.add(command + "no field " + field));
-                seen.set(i, EarlierJson.seenIn(actual, earlier).toString());
+                JsonNode line = JSON.readTree(today.get(i));
+                removeNewFields(line, JSON.readTree(before.get(i)));
+                seen.set(i, line.toString());
             }
         }
         return seen;
+    }
+
+    private static void removeNewFields(JsonNode today, JsonNode before) {
+        if (today instanceof ObjectNode object) {
+            object.properties().removeIf(field -> !before.has(field.getKey()));
+            object.properties().forEach(field -> removeNewFields(field.getValue(), before.get(field.getKey())));
+        }
     }
 
     private static List<String> found(Pattern pattern, List<String> lines) {
@@ -164,11 +120,5 @@ class ReleasedProgramsTest {
                 .map(MatchResult::group)
                 .distinct()
                 .toList();
-    }
-
-    private static List<String> released(String commit, String name) throws IOException {
-        try (InputStream in = ReleasedProgramsTest.class.getResourceAsStream("/released/" + commit + "/" + name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        }
     }
 }

@@ -1,2 +1,2 @@
-/** Compatibility tests: the data and programs of released versions must keep working with this version. */
+/** Compatibility tests: the data of every release, and the programs of the last one, must keep working with this version. */
 package io.fluxkeeper.server.released;

@@ -20,6 +20,7 @@ zookeeper:
   requestBytesMax: 2MiB
   words: [ruok, srvr]
   strictAccess: false
+  metrics: true
 access:
   super: user:root,sasl:admin
   plain: true
