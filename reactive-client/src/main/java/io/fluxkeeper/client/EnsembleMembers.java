@@ -61,7 +61,9 @@ public final class EnsembleMembers {
                     Integer version = present.version();
                     return version == null
                             ? client.raw().create(MemberList.PATH, data).then()
-                            : client.raw().set(MemberList.PATH, data, version).then();
+                            : client.raw()
+                                    .set(MemberList.PATH, data, version, false)
+                                    .then();
                 })
                 .retryWhen(Retry.max(RETRIES_MAX)
                         .filter(error -> error instanceof BadVersionException || error instanceof NodeExistsException)

@@ -9,7 +9,6 @@ import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.past.PlannedRevert;
 import io.fluxkeeper.client.session.ClientSession;
-import io.fluxkeeper.client.support.RecipeChannel;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.client.watch.StreamSpec;
 import io.fluxkeeper.client.watch.WatchFlux;
@@ -33,10 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -57,7 +53,7 @@ import reactor.core.publisher.Mono;
  * queued; once it has a cxid (its sequence number in the session), it is applied anyway and only the response is
  * discarded. Failures are {@link FluxkeeperException}s. Thread-safe.
  */
-public final class FluxkeeperClient extends DeprecatedOperations {
+public final class FluxkeeperClient {
 
     private final ClientSession session;
 
@@ -174,13 +170,11 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /** Returns the operations that manage the ensemble. */
-    @Override
     public FluxkeeperAdmin admin() {
         return new FluxkeeperAdmin(this, session, root);
     }
 
     /** Returns protocol-level access, for tools. */
-    @Override
     public RawClient raw() {
         return new RawClient(this, session, boundSession, root, recipe);
     }
@@ -279,11 +273,6 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         return session.lastSeen();
     }
 
-    /** Watches one znode from now on, without data; see {@link #watch(WatchSpec)}. */
-    public Flux<TreeEvent> watch(String path) {
-        return root.checkedFlux(() -> watched(WatchSpec.znode(path), () -> {}));
-    }
-
     /**
      * Streams the changes selected by the spec. Cold: each subscription is a separate watch, which starts at the spec's
      * position or, without one, when a peer accepts the watch. The watch emits one event per change, in zxid order,
@@ -306,11 +295,8 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      * @param onStart runs once per subscription, on the client's event loop, before the first event
      */
     public Flux<TreeEvent> watch(WatchSpec spec, Runnable onStart) {
-        return root.checkedFlux(() -> watched(spec, onStart));
-    }
-
-    private Flux<TreeEvent> watched(WatchSpec spec, Runnable onStart) {
-        return new WatchFlux(new StreamSpec.Watched(RootPrefixer.spec(root, spec), onStart), session);
+        return root.checkedFlux(
+                () -> new WatchFlux(new StreamSpec.Watched(RootPrefixer.spec(root, spec), onStart), session));
     }
 
     /**
@@ -328,11 +314,6 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         return spec.endsAtExact()
                 ? events.concatWith(Mono.error(ClientClosedException::new)).takeUntil(TreeEvent.Exact.class::isInstance)
                 : events;
-    }
-
-    /** Observes a subtree with its data; see {@link #observe(ObserveSpec)}. */
-    public Flux<TreeEvent> observe(String path) {
-        return root.checkedFlux(() -> observed(ObserveSpec.subtree(path).includingData()));
     }
 
     /** Maintains an in-memory copy of a subtree until the cache or the client is closed. */
@@ -423,65 +404,23 @@ public final class FluxkeeperClient extends DeprecatedOperations {
         return session.shutdown().begun();
     }
 
-    /**
-     * Registers a cleanup step. {@link #close} runs the step to completion while the session is still usable.
-     * If the client is already closing, the step runs immediately.
-     *
-     * @return unregisters the step
-     */
-    public Disposable beforeClose(Mono<Void> step) {
-        return session.shutdown().onClose(step);
+    ClientSession session() {
+        return session;
     }
 
-    /**
-     * Returns this client's single instance of the given type, creating it on first use. Recipes keep per-client state
-     * this way. Not part of the API.
-     *
-     * @hidden
-     */
-    public <T> T attachment(Class<T> type, Supplier<T> initial) {
-        return session.attachment(type, initial);
+    RootPath rootPath() {
+        return root;
     }
 
-    /**
-     * Runs a read that has no freshness parameter, such as an observation. If the freshness allows stale data, the read
-     * may be repeated with a read-only view of this client. Not part of the API.
-     *
-     * @hidden
-     */
-    public <T> Mono<T> orStale(Freshness freshness, Function<FluxkeeperClient, Mono<T>> read) {
-        return session.orStale(
-                freshness, either -> read.apply(new FluxkeeperClient(either, boundSession, root, codec, null)));
+    FluxkeeperClient readingFrom(ClientSession other) {
+        return new FluxkeeperClient(other, boundSession, root, codec, null);
     }
 
-    /**
-     * Returns a view for the recipe at the path. The znodes that it creates at, below or above the path inherit their parent's
-     * ACL. A view that already belongs to an enclosing recipe keeps that one, since recipes are built from others. Not part of the API.
-     *
-     * @hidden
-     */
-    public FluxkeeperClient forRecipe(ZnodePath path) {
+    /** See {@link ClientInternals#forRecipe}. */
+    FluxkeeperClient forRecipe(ZnodePath path) {
         ZnodePath absolute = root.resolve(path);
         return recipe != null && recipe.contains(absolute)
                 ? this
                 : new FluxkeeperClient(session, boundSession, root, codec, new RecipeWrites(session, absolute));
-    }
-
-    /**
-     * Gives recipes their streams. Not part of the API.
-     *
-     * @hidden
-     */
-    public RecipeChannel.Host recipeHost() {
-        return session;
-    }
-
-    /**
-     * Makes the path in the error of a recipe's stream relative to this client's root. Not part of the API.
-     *
-     * @hidden
-     */
-    public Throwable relativeError(Throwable failure) {
-        return !root.isNone() && failure instanceof RefusedException refused ? root.relativeError(refused) : failure;
     }
 }

@@ -4,7 +4,6 @@ import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.RecipeOperation;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -149,15 +148,9 @@ public final class MultiBuilder {
 
     /** Applies the operations atomically. Nothing is sent until the result is subscribed to. */
     public Mono<Outcome> run() {
-        return commit().map(done -> new Outcome(done.zxid(), true, done.results()));
-    }
-
-    /** @deprecated Use {@link #run}. */
-    @Deprecated
-    public Mono<ServerReply.MultiDone> commit() {
         return validationError != null
                 ? Mono.error(ErrorResponses.badArguments(validationError))
-                : client.raw().multi(operations);
+                : client.raw().multi(operations).map(done -> new Outcome(done.zxid(), true, done.results()));
     }
 
     List<Operation> operations() {

@@ -7,7 +7,6 @@ import io.fluxkeeper.client.call.HistoryReader;
 import io.fluxkeeper.client.call.RecipeWrites;
 import io.fluxkeeper.client.call.RootPath;
 import io.fluxkeeper.client.call.RootPrefixer;
-import io.fluxkeeper.client.past.Deletion;
 import io.fluxkeeper.client.past.PastPages;
 import io.fluxkeeper.client.past.UndoForecast;
 import io.fluxkeeper.client.session.ClientSession;
@@ -19,7 +18,6 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -30,10 +28,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
@@ -84,45 +79,7 @@ public final class RawClient {
      * @param data null is distinct from empty; must not be modified before the response arrives
      */
     public Mono<ServerReply.Created> create(String path, byte @Nullable [] data, CreateMode mode) {
-        return create(path, data, mode, null);
-    }
-
-    /**
-     * Like {@link #create(String, byte[], CreateMode)}, with an ACL.
-     *
-     * @param acl the access control list; null for unrestricted access
-     */
-    public Mono<ServerReply.Created> create(
-            String path, byte @Nullable [] data, CreateMode mode, @Nullable List<Acl> acl) {
-        return create(path, data, mode, acl, null);
-    }
-
-    /**
-     * Like {@link #create(String, byte[], CreateMode, List)}, with a TTL.
-     *
-     * @param timeToLive the service deletes the znode once it has no children and has not been modified for this long;
-     *     null for no TTL
-     */
-    public Mono<ServerReply.Created> create(
-            String path,
-            byte @Nullable [] data,
-            CreateMode mode,
-            @Nullable List<Acl> acl,
-            @Nullable Duration timeToLive) {
-        return create(new CreateSpec(path, NullableBytes.of(data), mode, acl, timeToLive, Set.of()));
-    }
-
-    /**
-     * Creates a persistent znode and its missing parents in one transaction. For other modes, use
-     * {@link CreateSpec#withParents}.
-     */
-    public Mono<ServerReply.Created> createWithParents(String path, byte @Nullable [] data) {
-        return create(CreateSpec.of(path).data(data).withParents());
-    }
-
-    /** Creates a persistent znode, or leaves an existing one unchanged; see {@link CreateSpec#orGet}. */
-    public Mono<ServerReply.Created> createOrGet(String path, byte @Nullable [] data) {
-        return create(CreateSpec.of(path).data(data).orGet());
+        return create(CreateSpec.of(path).data(data).mode(mode));
     }
 
     /** Creates the znode described by the spec. Fails like {@link #create(String, byte[], CreateMode)}. */
@@ -199,16 +156,6 @@ public final class RawClient {
         return root.checked(() -> new HistoryReader(session, root.resolve(path)).list(at, limit, freshness));
     }
 
-    /**
-     * Returns the point just before a subtree was last deleted, which may have taken many transactions. Empty if the {@link
-     * FluxkeeperClient#timeline} has no such deletion. Fails if the start of the deletion is not kept, or in doubt.
-     *
-     * @param now not used
-     */
-    public Mono<PointInTime> beforeDeletion(String path, Instant now) {
-        return root.checked(() -> Deletion.beforeRoot(PastPages.of(session, root.resolve(path))));
-    }
-
     /** Emits why a delete of this subtree may be permanent; empty if it can be undone. Fails if its past cannot be read at all. */
     public Mono<String> undoObstacle(String path) {
         return root.checked(() -> UndoForecast.obstacle(PastPages.of(session, root.resolve(path))));
@@ -238,15 +185,6 @@ public final class RawClient {
         });
     }
 
-    /**
-     * Replaces the ACL regardless of its version.
-     *
-     * @param acl null for unrestricted access
-     */
-    public Mono<ServerReply.AclSet> setAcl(String path, @Nullable List<Acl> acl) {
-        return setAcl(path, acl, Operation.ANY_VERSION);
-    }
-
     /** Replaces the ACL if it has this version ({@code aversion}); otherwise fails with {@link BadVersionException}. */
     public Mono<ServerReply.AclSet> setAcl(String path, @Nullable List<Acl> acl, int version) {
         return root.checked(() -> {
@@ -260,12 +198,7 @@ public final class RawClient {
 
     /** Reads a znode's stat; empty if the znode does not exist. */
     public Mono<Stat> exists(String path) {
-        return exists(path, Freshness.local());
-    }
-
-    /** Like {@link #exists(String)}, with the given freshness. */
-    public Mono<Stat> exists(String path, Freshness freshness) {
-        return existence(path, freshness).mapNotNull(ServerReply.Existence::stat);
+        return existence(path, Freshness.local()).mapNotNull(ServerReply.Existence::stat);
     }
 
     /** Reads a znode's stat (null if it does not exist), together with the zxid at which it was read. */
@@ -278,70 +211,48 @@ public final class RawClient {
 
     /** Replaces the data regardless of its version. Fails with {@link NoNodeException} if the znode does not exist. */
     public Mono<ServerReply.DataSet> set(String path, byte @Nullable [] data) {
-        return set(path, data, Operation.ANY_VERSION);
-    }
-
-    /** Replaces the data if the znode has this version; otherwise fails with {@link BadVersionException}. */
-    public Mono<ServerReply.DataSet> set(String path, byte @Nullable [] data, int version) {
-        return root.checked(() -> set(new Operation.SetData(root.resolve(path), NullableBytes.of(data), version)));
+        return set(path, data, Operation.ANY_VERSION, false);
     }
 
     /**
-     * Replaces the data and returns the old value in {@code previous}. Fails with {@link BadRequestException} and
-     * changes nothing if the old value exceeds {@link Previous#BYTES_MAX} bytes.
+     * Replaces the data if the znode has this version; otherwise fails with {@link BadVersionException}.
+     *
+     * @param previous whether to return the old value. If that exceeds {@link Previous#BYTES_MAX} bytes, the write fails with
+     *     {@link BadRequestException} and changes nothing
      */
-    public Mono<ServerReply.DataSet> getAndSet(String path, byte @Nullable [] data) {
-        return getAndSet(path, data, Operation.ANY_VERSION);
-    }
-
-    /**
-     * Like {@link #getAndSet(String, byte[])}, but fails with {@link BadVersionException} unless the znode has this
-     * version.
-     */
-    public Mono<ServerReply.DataSet> getAndSet(String path, byte @Nullable [] data, int version) {
-        return root.checked(
-                () -> set(new Operation.SetData(root.resolve(path), NullableBytes.of(data), version, true)));
+    public Mono<ServerReply.DataSet> set(String path, byte @Nullable [] data, int version, boolean previous) {
+        return root.checked(() -> {
+            Operation.SetData set =
+                    new Operation.SetData(root.resolve(path), NullableBytes.of(data), version, previous);
+            return session.write(
+                    Routes.ZNODE_SET,
+                    boundSession,
+                    stamp -> new ClientRequest.SetData(set.path(), NullableBytes.of(data), version, previous, stamp));
+        });
     }
 
     Mono<Stat> put(ZnodePath path, byte @Nullable [] data) {
         return root.checked(() -> new Upsert(client.withoutRoot(), root.resolve(path), data).run(session, recipe));
     }
 
-    private Mono<ServerReply.DataSet> set(Operation.SetData set) {
-        return session.write(
-                Routes.ZNODE_SET,
-                boundSession,
-                stamp -> new ClientRequest.SetData(
-                        set.path(), NullableBytes.of(set.data()), set.version(), set.previous(), stamp));
-    }
-
     /** Deletes a znode regardless of its version. Fails with {@link NotEmptyException} if it has children. */
     public Mono<ServerReply.Deleted> delete(String path) {
-        return delete(path, Operation.ANY_VERSION);
-    }
-
-    /** Deletes a znode if it has this version; otherwise fails with {@link BadVersionException}. */
-    public Mono<ServerReply.Deleted> delete(String path, int version) {
-        return root.checked(() -> delete(new Operation.Delete(root.resolve(path), version)));
-    }
-
-    /** Deletes a znode and returns its old value in {@code previous}, like {@link #getAndSet}. */
-    public Mono<ServerReply.Deleted> getAndDelete(String path) {
-        return getAndDelete(path, Operation.ANY_VERSION);
+        return delete(path, Operation.ANY_VERSION, false);
     }
 
     /**
-     * Like {@link #getAndDelete(String)}, but fails with {@link BadVersionException} unless the znode has this version.
+     * Deletes a znode if it has this version; otherwise fails with {@link BadVersionException}.
+     *
+     * @param previous as in {@link #set(String, byte[], int, boolean)}
      */
-    public Mono<ServerReply.Deleted> getAndDelete(String path, int version) {
-        return root.checked(() -> delete(new Operation.Delete(root.resolve(path), version, true)));
-    }
-
-    private Mono<ServerReply.Deleted> delete(Operation.Delete delete) {
-        return session.write(
-                Routes.ZNODE_DELETE,
-                boundSession,
-                stamp -> new ClientRequest.Delete(delete.path(), delete.version(), delete.previous(), stamp));
+    public Mono<ServerReply.Deleted> delete(String path, int version, boolean previous) {
+        return root.checked(() -> {
+            Operation.Delete delete = new Operation.Delete(root.resolve(path), version, previous);
+            return session.write(
+                    Routes.ZNODE_DELETE,
+                    boundSession,
+                    stamp -> new ClientRequest.Delete(delete.path(), version, previous, stamp));
+        });
     }
 
     /**
@@ -378,12 +289,7 @@ public final class RawClient {
      * response; use {@link #childNames} in that case.
      */
     public Mono<ServerReply.ChildNames> children(String path) {
-        return children(path, Freshness.local());
-    }
-
-    /** Like {@link #children(String)}, with the given freshness. */
-    public Mono<ServerReply.ChildNames> children(String path, Freshness freshness) {
-        return children(path, null, null, freshness);
+        return children(path, null, null, Freshness.local());
     }
 
     /**
@@ -392,11 +298,6 @@ public final class RawClient {
      * @param after the name to continue after; null to start with the first
      * @param limit the maximum number of names, 1 to 10,000; null for as many as fit in one response
      */
-    public Mono<ServerReply.ChildNames> children(String path, @Nullable String after, @Nullable Integer limit) {
-        return children(path, after, limit, Freshness.local());
-    }
-
-    /** Like {@link #children(String, String, Integer)}, with the given freshness. */
     public Mono<ServerReply.ChildNames> children(
             String path, @Nullable String after, @Nullable Integer limit, Freshness freshness) {
         return root.checked(() -> {

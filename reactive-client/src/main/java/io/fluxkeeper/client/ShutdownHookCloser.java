@@ -29,7 +29,7 @@ final class ShutdownHookCloser {
 
     private static void closeAll() {
         Flux.fromIterable(OPEN)
-                .flatMap(client -> client.recipeHost().shutdown().closeAtExit(STAGE_MAX), Integer.MAX_VALUE)
+                .flatMap(client -> ClientInternals.shutdown(client).closeAtExit(STAGE_MAX), Integer.MAX_VALUE)
                 .blockLast();
     }
 }

@@ -5,8 +5,8 @@ import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.client.support.PlainValues;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.client.support.UnknownFields;
+import io.fluxkeeper.client.support.ValueFormat;
 import io.fluxkeeper.core.znode.Stat;
-import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Optional;
@@ -34,25 +34,29 @@ public final class TypedZnode<T> {
 
     private final FluxkeeperClient client;
     private final ZnodeHandle znode;
-    private final PlainValues<T> codec;
+    private final ValueFormat<T> format;
     private final Consumer<IllegalArgumentException> onInvalid;
 
     TypedZnode(FluxkeeperClient client, ZnodeHandle znode, Type type) {
+        this(client, znode, new PlainValues<>(new TypedCodec<>(client.codec(), type)));
+    }
+
+    TypedZnode(FluxkeeperClient client, ZnodeHandle znode, ValueFormat<T> format) {
         this(
                 client,
                 znode,
-                new PlainValues<>(new TypedCodec<>(client.codec(), type)),
+                format,
                 invalid -> LOG.warn("{}; keeping its last valid value, if any", invalid.getMessage()));
     }
 
     private TypedZnode(
             FluxkeeperClient client,
             ZnodeHandle znode,
-            PlainValues<T> codec,
+            ValueFormat<T> format,
             Consumer<IllegalArgumentException> onInvalid) {
         this.client = client;
         this.znode = znode;
-        this.codec = codec;
+        this.format = format;
         this.onInvalid = onInvalid;
     }
 
@@ -62,17 +66,17 @@ public final class TypedZnode<T> {
      * @throws IllegalArgumentException if the name is invalid
      */
     public TypedZnode<T> child(String name) {
-        return new TypedZnode<>(client, znode.child(name), codec, onInvalid);
+        return new TypedZnode<>(client, znode.child(name), format, onInvalid);
     }
 
     /** Returns a handle whose streams report invalid data to the callback, which must not block. The default logs a warning. */
     public TypedZnode<T> whenInvalid(Consumer<IllegalArgumentException> callback) {
-        return new TypedZnode<>(client, znode, codec, callback);
+        return new TypedZnode<>(client, znode, format, callback);
     }
 
     /** Reads the value; empty if the znode does not exist. */
     public Mono<T> get() {
-        return znode.get().map(stored -> read(znode.path(), stored.data()));
+        return znode.get().map(stored -> format.read(znode.path(), stored.data()));
     }
 
     /** Replaces the value, or creates the znode and its parents. */
@@ -91,9 +95,9 @@ public final class TypedZnode<T> {
         return client.raw()
                 .get(znode.path().value())
                 .flatMap(stored -> {
-                    T changed = change.apply(read(znode.path(), stored.data()));
+                    T changed = change.apply(format.read(znode.path(), stored.data()));
                     byte[] data = UnknownFields.preserve(
-                            stored.data(), write(changed), old -> write(read(znode.path(), old)));
+                            stored.data(), write(changed), old -> format.reencode(znode.path(), old));
                     return znode.set(data, stored.stat().version()).thenReturn(changed);
                 })
                 .retryWhen(Conflicts.retry(BadVersionException.class::isInstance));
@@ -141,27 +145,14 @@ public final class TypedZnode<T> {
     }
 
     private ValueStreams<T> streams() {
-        return new ValueStreams<>(client, znode.path(), this::read, onInvalid);
-    }
-
-    private T read(ZnodePath path, byte @Nullable [] data) {
-        T value;
-        try {
-            value = codec.read(data == null ? new byte[0] : data);
-        } catch (IllegalArgumentException invalid) {
-            throw new IllegalArgumentException(path + ": the data " + invalid.getMessage(), invalid);
-        }
-        if (value == null) {
-            throw new IllegalArgumentException(path + ": the data is null");
-        }
-        return value;
+        return new ValueStreams<>(client, znode.path(), format::read, onInvalid);
     }
 
     private byte[] write(@Nullable T value) {
         if (value == null) {
             throw new IllegalArgumentException("the value of " + znode + " must not be null; delete the znode instead");
         }
-        return codec.write(value);
+        return format.write(value);
     }
 
     @Override

@@ -68,7 +68,7 @@ final class Upsert {
         int length = data == null ? 0 : data.length;
 
         long bytes = Math.max(SMALL_BYTES, 2L * length + 3L * path.value().length());
-        Accepted accepted = client.attachment(Accepted.class, Accepted::new);
+        Accepted accepted = ClientInternals.attachment(client, Accepted.class, Accepted::new);
         Mono<Stat> older = Mono.defer(() -> length > CONDITIONAL_BYTES_MAX
                 ? separately()
                 : conditionally()

@@ -167,7 +167,8 @@ public final class UserAccounts {
                         .set(
                                 Users.pathOf(name),
                                 change.apply(Account.of(data.data())).toBytes(),
-                                data.stat().version())
+                                data.stat().version(),
+                                false)
                         .thenReturn(Account.of(data.data())));
         return validateName(name)
                 .then(once.retryWhen(Retry.max(RETRIES_MAX)

@@ -3,7 +3,6 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.client.support.ErrorResponses;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,15 +56,11 @@ public final class WhenBuilder {
      * to.
      */
     public Mono<Outcome> run() {
-        return commit().map(chosen -> new Outcome(chosen.zxid(), chosen.held(), chosen.results()));
-    }
-
-    /** @deprecated Use {@link #run}. */
-    @Deprecated
-    public Mono<ServerReply.Chosen> commit() {
         return validationError != null
                 ? Mono.error(ErrorResponses.badArguments(validationError))
-                : client.raw().when(conditions, then, otherwise);
+                : client.raw()
+                        .when(conditions, then, otherwise)
+                        .map(chosen -> new Outcome(chosen.zxid(), chosen.held(), chosen.results()));
     }
 
     private List<Operation> collected(Consumer<MultiBuilder> adds) {

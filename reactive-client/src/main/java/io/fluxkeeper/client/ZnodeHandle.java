@@ -72,7 +72,7 @@ public final class ZnodeHandle {
 
     /** Reads the stat; empty if the znode does not exist. */
     public Mono<Stat> stat() {
-        return client.raw().exists(path.value(), freshness);
+        return client.raw().existence(path.value(), freshness).mapNotNull(ServerReply.Existence::stat);
     }
 
     public Mono<Boolean> exists() {
@@ -85,7 +85,7 @@ public final class ZnodeHandle {
      */
     private <T> Mono<T> withFreshness(Function<FluxkeeperClient, Mono<T>> read) {
         return freshness instanceof Freshness.Local || freshness instanceof Freshness.AllowStale
-                ? client.orStale(freshness, read)
+                ? ClientInternals.orStale(client, freshness, read)
                 : stat().then(read.apply(client));
     }
 
@@ -151,18 +151,6 @@ public final class ZnodeHandle {
      */
     public Flux<byte[]> getInParts(int bytesMax) {
         return client.raw().getInParts(path.value(), bytesMax, freshness).mapNotNull(ServerReply.Data::data);
-    }
-
-    /** @deprecated Use {@link #value(Class)}. */
-    @Deprecated
-    public <T> Mono<T> json(Class<T> type) {
-        return decoded(znode -> znode.json(type));
-    }
-
-    /** @deprecated Use {@link #value(TypeReference)}. */
-    @Deprecated
-    public <T> Mono<T> json(TypeReference<T> type) {
-        return decoded(znode -> znode.json(type));
     }
 
     private <T> Mono<T> decoded(Function<Znode, T> decoder) {
@@ -278,7 +266,7 @@ public final class ZnodeHandle {
 
     /** Replaces the data if the znode has this version; otherwise fails with {@link BadVersionException}. */
     public Mono<Stat> set(byte @Nullable [] data, int version) {
-        return client.raw().set(path.value(), data, version).map(ServerReply.DataSet::stat);
+        return client.raw().set(path.value(), data, version, false).map(ServerReply.DataSet::stat);
     }
 
     /** Like {@link #set(byte[])}, with text or a typed value. */
@@ -312,7 +300,10 @@ public final class ZnodeHandle {
 
     /** Like {@link #delete()}, but fails with {@link BadVersionException} unless the znode has this version. */
     public Mono<Boolean> delete(int version) {
-        return client.raw().delete(path.value(), version).thenReturn(true).onErrorReturn(NoNodeException.class, false);
+        return client.raw()
+                .delete(path.value(), version, false)
+                .thenReturn(true)
+                .onErrorReturn(NoNodeException.class, false);
     }
 
     /** Deletes the znode and its descendants, up to 1,000 per transaction, and emits how many were deleted. */

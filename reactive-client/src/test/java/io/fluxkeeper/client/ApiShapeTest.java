@@ -13,11 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Without its deprecated parts, the API has one way for each task, plain results and one exception hierarchy. */
+/** The API has one way for each task, plain results and one exception hierarchy. */
 class ApiShapeTest {
-    private static Stream<Method> currentMethods(Class<?> type) {
-        return Stream.of(type.getMethods()).filter(method -> !method.isAnnotationPresent(Deprecated.class));
-    }
 
     @Test
     void dataAccessReturnsNoWireRecords() {
@@ -27,22 +24,25 @@ class ApiShapeTest {
                                 MultiBuilder.class,
                                 WhenBuilder.class,
                                 Fence.class)
-                        .flatMap(ApiShapeTest::currentMethods)
+                        .flatMap(type -> Stream.of(type.getMethods()))
                         .map(Method::toGenericString))
                 .noneMatch(signature -> signature.contains("ServerReply"));
     }
 
     @Test
     void administrationAndListingsAreBehindAccessors() {
-        assertThat(currentMethods(FluxkeeperClient.class).map(Method::getName))
-                .doesNotContain("status", "settings", "users", "children", "childNames", "list")
+        assertThat(Stream.of(FluxkeeperClient.class.getMethods()).map(Method::getName))
+                .doesNotContain(
+                        "status",
+                        "settings",
+                        "users",
+                        "children",
+                        "childNames",
+                        "list",
+                        "attachment",
+                        "forRecipe",
+                        "recipeHost")
                 .contains("admin", "at");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"lock.Locks", "leader.Elections", "member.Groups", "member.Services"})
-    void duplicateRecipeIsDeprecated(String name) throws ClassNotFoundException {
-        assertThat(Class.forName("io.fluxkeeper.client.recipe." + name)).hasAnnotation(Deprecated.class);
     }
 
     @ParameterizedTest

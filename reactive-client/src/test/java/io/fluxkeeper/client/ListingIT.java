@@ -135,7 +135,7 @@ class ListingIT {
     @Test
     void malformedUnicodeNameIsRejectedAndTheClientStaysUsable() {
         FluxkeeperClient client = scene.connect();
-        assertThatThrownBy(() -> get(call(client.raw().children("/p", "\ud800", 10))))
+        assertThatThrownBy(() -> get(call(client.raw().children("/p", "\ud800", 10, Freshness.local()))))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageStartingWith("BAD_ARGUMENTS: a znode.children request cannot be encoded: ");
         CompletableFuture<?> behindIt = call(client.raw().children("/p"));

@@ -118,9 +118,9 @@ class ReadsIT {
         send(client.raw().existence("/a", Freshness.atLeast(zxid(7))));
         assertThat(server.expect(Exists.class).request.stamp())
                 .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(7)));
-        send(client.raw().exists("/a", Freshness.linearizable()));
+        send(client.raw().existence("/a", Freshness.linearizable()).mapNotNull(ServerReply.Existence::stat));
         assertThat(server.expect(Exists.class).request.stamp().linearizable()).isTrue();
-        send(client.raw().children("/a", Freshness.linearizable()));
+        send(client.raw().children("/a", null, null, Freshness.linearizable()));
         assertThat(server.expect(Children.class).request.stamp().linearizable()).isTrue();
         send(client.raw().children("/a", "b", 5, Freshness.atLeast(Zxid.ZERO)));
         assertThat(server.expect(Children.class).request.stamp())
@@ -258,7 +258,6 @@ class ReadsIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void remainingOperationsRoundTrip() {
         server.scriptStatusRequests();
         FluxkeeperClient client = scene.connect();
@@ -270,19 +269,19 @@ class ReadsIT {
         create.reply(new ServerReply.Created(zxid(2), ZnodePath.of("/a-0000000000"), stat(2)));
         assertThat(get(created).path()).isEqualTo(ZnodePath.of("/a-0000000000"));
 
-        CompletableFuture<ServerReply.ChildNames> names = call(client.raw().children("/", "a", 2));
+        CompletableFuture<ServerReply.ChildNames> names = call(client.raw().children("/", "a", 2, Freshness.local()));
         TestServer.Received<Children> children = server.expect(Children.class);
         assertThat(children.request.after()).isEqualTo("a");
         assertThat(children.request.limit()).isEqualTo(2);
         children.reply(new ServerReply.ChildNames(zxid(2), List.of("b", "c"), true, stat(1)));
         assertThat(get(names).names()).containsExactly("b", "c");
 
-        CompletableFuture<ServerReply.MultiDone> multi = call(client.multi()
+        CompletableFuture<Outcome> multi = call(client.multi()
                 .check("/a", 1)
                 .set("/a", null, -1)
                 .delete("/b", 2)
                 .create("/c", null, CreateMode.PERSISTENT)
-                .commit());
+                .run());
         TestServer.Received<Multi> operations = server.expect(Multi.class);
         assertThat(operations.request.operations())
                 .containsExactly(
@@ -291,9 +290,9 @@ class ReadsIT {
                         new Operation.Delete(ZnodePath.of("/b"), 2),
                         new Operation.Create("/c", null, CreateMode.PERSISTENT, null));
         operations.reply(new ServerReply.MultiDone(zxid(3), List.of(new OperationResult.Checked())));
-        assertThat(get(multi).results()).containsExactly(new OperationResult.Checked());
+        assertThat(get(multi).zxid()).isEqualTo(zxid(3));
 
-        CompletableFuture<ServerReply.Deleted> deleted = call(client.raw().delete("/a", 4));
+        CompletableFuture<ServerReply.Deleted> deleted = call(client.raw().delete("/a", 4, false));
         TestServer.Received<Delete> delete = server.expect(Delete.class);
         assertThat(delete.request.version()).isEqualTo(4);
         delete.reply(new ServerReply.Deleted(zxid(4)));
@@ -309,11 +308,10 @@ class ReadsIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void rejectedMultiIdentifiesTheFailedOperation() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> multi =
-                call(client.multi().delete("/a", -1).delete("/b", -1).commit());
+                call(client.multi().delete("/a", -1).delete("/b", -1).run());
         server.expect(Multi.class)
                 .refuse(new ServerReply.Refused(
                         zxid(3), ErrorCode.NOT_EMPTY, "/b", "/b has children", 1, null, null, null));
@@ -324,18 +322,16 @@ class ReadsIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void invalidCallSignalsAnErrorAndIsNotSent() {
         FluxkeeperClient client = scene.connect();
         assertThatThrownBy(() -> get(call(client.raw().get("a"))))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: a path must start with /: \"a\"");
-        assertThatThrownBy(() -> get(call(client.multi().delete("", 0).commit())))
+        assertThatThrownBy(() -> get(call(client.multi().delete("", 0).run())))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: a path must not be empty; use / for the root");
-        assertThatThrownBy(() -> get(call(client.multi().commit())))
+        assertThatThrownBy(() -> get(call(client.multi().run())))
                 .hasMessage("BAD_ARGUMENTS: a multi transaction must have 1..1000 operations, not 0");
-        assertThatThrownBy(() -> get(call(client.watch("a").next()))).isInstanceOf(BadRequestException.class);
         server.expectNothing();
     }
 }

@@ -27,7 +27,7 @@ class RejectedCredentialsIT {
 
     private static List<CompletableFuture<?>> callsOf(FluxkeeperClient client) {
         return List.of(
-                client.watch("/a").next().toFuture(),
+                client.watch(WatchSpec.znode("/a")).next().toFuture(),
                 client.cache(ObserveSpec.subtree("/a")).ready().toFuture(),
                 client.at("/a").children().next().toFuture(),
                 client.at("/a").get().toFuture(),

@@ -66,7 +66,7 @@ class ResourcesIT {
             listing.dispose();
             unanswered.awaitCancelled();
         }
-        client.watch("/a").subscribe();
+        client.watch(WatchSpec.znode("/a")).subscribe();
         server.expect(Watch.class).send(new WatchItem.Started(zxid(2)));
         send(client.raw().set("/cut", null));
         server.expect(SetData.class);

@@ -58,7 +58,7 @@ class SessionIT {
     @Test
     void earlyAndLateSubscribersLearnWhyTheClientTerminated() {
         FluxkeeperClient client = scene.connect();
-        Mono<Void> termination = client.recipeHost().termination();
+        Mono<Void> termination = ClientInternals.recipeHost(client).termination();
         CompletableFuture<Void> early = termination.toFuture();
         AtomicBoolean retrying = new AtomicBoolean(true);
         CompletableFuture<Void> retried = termination

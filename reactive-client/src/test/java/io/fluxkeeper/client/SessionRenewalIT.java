@@ -108,7 +108,7 @@ class SessionRenewalIT {
     void watchResumesAfterTheLastDeliveredChange() {
         FluxkeeperClient client = connect();
         List<TreeEvent> events = new CopyOnWriteArrayList<>();
-        client.watch("/a").subscribe(events::add);
+        client.watch(WatchSpec.znode("/a")).subscribe(events::add);
         TestServer.Received<Watch> watch = server.expect(Watch.class);
         watch.send(new WatchItem.Started(zxid(3)));
         watch.send(new WatchItem.Changed(zxid(5), 0, true, EventType.CREATED, ZnodePath.of("/a"), null, null));
@@ -369,7 +369,7 @@ class SessionRenewalIT {
     void closeBetweenSessionsCompletesImmediately() {
         FluxkeeperClient client = connect();
         List<SessionEvent> events = new CopyOnWriteArrayList<>();
-        CompletableFuture<?> watch = client.watch("/a").then().toFuture();
+        CompletableFuture<?> watch = client.watch(WatchSpec.znode("/a")).then().toFuture();
         server.expect(Watch.class);
         client.sessionEvents().subscribe(events::add);
         expire(FIRST);

@@ -119,6 +119,6 @@ class WatchBurstIT {
 
     /** The tests check the requests on the wire, and refuse some watches on purpose. */
     private Disposable watch(String path) {
-        return client.watch(path).subscribe(event -> {}, refusal -> {});
+        return client.watch(WatchSpec.znode(path)).subscribe(event -> {}, refusal -> {});
     }
 }

@@ -103,7 +103,7 @@ class WatchIT {
     @Test
     void resumesInTheMiddleOfATransactionAtAnotherPeerWithoutGapOrDuplicate() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a")
+        StepVerifier.create(client.watch(WatchSpec.znode("/a"))
                         .map(event ->
                                 event.zxid().counter() + "/" + event.position().ordinal()))
                 .then(() -> {
@@ -132,7 +132,7 @@ class WatchIT {
     @Test
     void watchThatHasNotBegunStillPrecedesLaterWritesAfterAReconnect() {
         FluxkeeperClient client = scene.connect();
-        client.watch("/a").subscribe();
+        client.watch(WatchSpec.znode("/a")).subscribe();
         server.expect(Watch.class);
         client.raw().set("/a", null).onErrorComplete().subscribe();
         server.expect(ClientRequest.SetData.class);
@@ -147,7 +147,7 @@ class WatchIT {
     @Test
     void idleWatchResumesFromItsStartPositionOrLastBookmark() {
         FluxkeeperClient client = scene.connect();
-        client.watch("/a").subscribe();
+        client.watch(WatchSpec.znode("/a")).subscribe();
         server.expect(Watch.class).send(new WatchItem.Started(zxid(4)));
         seen(client, 4);
         server.drop();
@@ -187,7 +187,7 @@ class WatchIT {
     void hiddenItemsDoNotConsumeSubscriberDemand() {
         FluxkeeperClient client = scene.connect();
         List<TreeEvent> events = new CopyOnWriteArrayList<>();
-        StepVerifier.create(client.watch("/a").doOnNext(events::add), 0)
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")).doOnNext(events::add), 0)
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.awaitDemand(2); // the first item and a bookmark, even without demand
@@ -216,7 +216,7 @@ class WatchIT {
     void unboundedDemandIsForwardedInBatches() {
         FluxkeeperClient client = scene.connect();
         List<TreeEvent> events = new CopyOnWriteArrayList<>();
-        client.watch("/a").subscribe(events::add);
+        client.watch(WatchSpec.znode("/a")).subscribe(events::add);
         TestServer.Received<Watch> watch = server.expect(Watch.class);
         watch.awaitDemand(258);
         for (int i = 0; i < 1000; i++) {
@@ -372,7 +372,7 @@ class WatchIT {
     @Test
     void stalledSubscriberGetsThePositionAfterItsLastConsumedEvent() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a"), 1)
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")), 1)
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.send(new WatchItem.Started(zxid(1)));
@@ -401,7 +401,7 @@ class WatchIT {
     @Test
     void subscriberStalledAfterAnIdlePeriodResumesFromTheBookmark() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a"), 0)
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")), 0)
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.send(new WatchItem.Started(zxid(1)));
@@ -468,7 +468,7 @@ class WatchIT {
     @Test
     void watchRetriesOnTransientErrorsAndFailsOnPermanentOnes() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a"))
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")))
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.TOO_BUSY, 1)))
                 .then(() -> scene.timer.fire(ClientFixture.RETRY_MIN))
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.NO_AUTH, 1)))
@@ -480,7 +480,7 @@ class WatchIT {
     @Test
     void newWatchOverTheLimitFailsImmediately() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a"))
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")))
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.LIMIT_REACHED, 1)))
                 .expectErrorSatisfies(error -> assertThat(error)
                         .isInstanceOfSatisfying(
@@ -496,7 +496,7 @@ class WatchIT {
                 scene.builder().withoutSession().connect().toFuture();
         server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(1)));
         FluxkeeperClient client = get(connecting);
-        StepVerifier.create(client.watch("/a"))
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")))
                 .then(() -> server.expect(Watch.class).send(new WatchItem.Started(zxid(2))))
                 .then(() -> await().until(() -> client.lastSeen().equals(zxid(2))))
                 .then(() -> {
@@ -521,7 +521,8 @@ class WatchIT {
     @Test
     void resumePositionKeepsItsHistoryIdUnlessThePeerDoesNotSupportIt() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a").map(event -> event.position().history()))
+        StepVerifier.create(client.watch(WatchSpec.znode("/a"))
+                        .map(event -> event.position().history()))
                 .then(() -> server.expect(Watch.class)
                         .send(new WatchItem.Changed(
                                 zxid(2), 0, true, EventType.DELETED, ZnodePath.of("/a"), null, null, 77)))
@@ -545,7 +546,7 @@ class WatchIT {
     @Test
     void watchOnADivergedHistoryFailsAndTheClientAdoptsTheNewHistory() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a"))
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")))
                 .then(() -> server.expect(Watch.class).send(changed(9)))
                 .expectNextCount(1)
                 .then(() -> {
@@ -569,7 +570,7 @@ class WatchIT {
     void watchBeyondAnOlderPeersLimitFailsWithoutBeingSent() {
         FluxkeeperClient client = scene.connect();
         for (int i = 0; i < 1_000; i++) {
-            client.watch("/a").subscribe(event -> {}, failed -> {});
+            client.watch(WatchSpec.znode("/a")).subscribe(event -> {}, failed -> {});
             server.expect(Watch.class);
         }
         StepVerifier.create(client.watch(WatchSpec.znode("/a").after(zxid(1))))
@@ -584,9 +585,9 @@ class WatchIT {
     @Test
     void cancellingEndsTheStreamAtThePeer() {
         FluxkeeperClient client = scene.connect();
-        client.watch("/a").subscribe().dispose();
-        client.watch("/b").subscribe(event -> {}).dispose();
-        reactor.core.Disposable watching = client.watch("/c").subscribe();
+        client.watch(WatchSpec.znode("/a")).subscribe().dispose();
+        client.watch(WatchSpec.znode("/b")).subscribe(event -> {}).dispose();
+        reactor.core.Disposable watching = client.watch(WatchSpec.znode("/c")).subscribe();
         TestServer.Received<Watch> watch = server.expect(Watch.class);
         while (!watch.request.path().equals(ZnodePath.of("/c"))) {
             watch.awaitCancelled();
@@ -604,7 +605,7 @@ class WatchIT {
     @Test
     void completesWhenTheClientIsClosedAndFailsWhenTheSessionExpires() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch("/a"))
+        StepVerifier.create(client.watch(WatchSpec.znode("/a")))
                 .then(() -> server.expect(Watch.class))
                 .then(() -> {
                     client.close().subscribe();
@@ -612,10 +613,11 @@ class WatchIT {
                 })
                 .expectComplete()
                 .verify(PATIENCE);
-        assertThatThrownBy(() -> get(call(client.watch("/a").next()))).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(() -> get(call(client.watch(WatchSpec.znode("/a")).next())))
+                .isInstanceOf(ClientClosedException.class);
 
         FluxkeeperClient second = scene.connect();
-        StepVerifier.create(second.watch("/a"))
+        StepVerifier.create(second.watch(WatchSpec.znode("/a")))
                 .then(() -> server.expect(Watch.class))
                 .then(server::stop)
                 .then(() -> other.expect(OpenSession.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 9)))

@@ -70,7 +70,7 @@ class WritesIT {
     @Test
     void cxidOfAWriteUnknownToAnOlderPeerIsFilledByANoOp() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> unknown = call(client.raw().setAcl("/a", null));
+        CompletableFuture<?> unknown = call(client.raw().setAcl("/a", null, -1));
         TestServer.Received<SetAcl> sent = server.expect(SetAcl.class);
         CompletableFuture<?> next = call(client.raw().set("/a", null));
         TestServer.Received<SetData> tooEarly = server.expect(SetData.class);
@@ -317,7 +317,7 @@ class WritesIT {
     @Test
     void rejectedWriteConsumesItsCxidAndReportsStructuredDetails() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> refused = call(client.raw().set("/a", null, 3));
+        CompletableFuture<?> refused = call(client.raw().set("/a", null, 3, false));
         server.expect(SetData.class)
                 .refuse(new ServerReply.Refused(
                         zxid(2), ErrorCode.BAD_VERSION, "/a", "version is 5, not 3", null, 3L, 5L, null));
@@ -417,7 +417,7 @@ class WritesIT {
 
         assertTooLong("znode.set", client.raw().set("/a", new byte[15 << 20]));
         assertTooLong("znode.get", client.raw().get(longPath));
-        assertTooLong("watch", client.watch(longPath).next());
+        assertTooLong("watch", client.watch(WatchSpec.znode(longPath)).next());
 
         send(client.raw().set("/b", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));

@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import java.time.Duration;
@@ -56,7 +57,7 @@ final class ClientOwner implements ApplicationListener<ContextClosedEvent>, Disp
 
     @Override
     public void destroy() {
-        Mono<Boolean> closed = client.recipeHost().shutdown().closeAtExit(shutdownTimeout);
+        Mono<Boolean> closed = ClientInternals.shutdown(client).closeAtExit(shutdownTimeout);
         if (!closed.blockOptional().orElseThrow()) {
             LOG.warn("Fluxkeeper did not confirm within fluxkeeper.shutdown-timeout that the session is closed;"
                     + " the session will expire after its timeout");

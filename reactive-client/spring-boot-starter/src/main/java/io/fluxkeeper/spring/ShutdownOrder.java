@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperConnection;
 import io.fluxkeeper.client.support.Shutdown;
@@ -74,7 +75,7 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Sm
                         singletons(FluxkeeperConnection.class, this::isAutoClosed)
                                 .map(FluxkeeperConnection::client))
                 .flatMap(clients -> clients)
-                .map(client -> client.recipeHost().shutdown())
+                .map(client -> ClientInternals.shutdown(client))
                 .toList();
         shutdowns.forEach(Shutdown::begin);
 

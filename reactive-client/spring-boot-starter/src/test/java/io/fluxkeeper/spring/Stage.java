@@ -3,6 +3,7 @@ package io.fluxkeeper.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.PeerId;
@@ -62,8 +63,9 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
                 .connect()
                 .block(PATIENCE);
         // A new ensemble starts serving shortly before it supports creating parents.
-        eventually(() -> assertThat(
-                        client.raw().createWithParents("/stage/ready", null).toFuture())
+        eventually(() -> assertThat(client.raw()
+                        .create(CreateSpec.of("/stage/ready").withParents())
+                        .toFuture())
                 .succeedsWithin(PATIENCE));
     }
 
@@ -110,7 +112,7 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
 
     void put(String path, String text) {
         client.raw()
-                .createWithParents(path, text.getBytes(UTF_8))
+                .create(CreateSpec.of(path).data(text.getBytes(UTF_8)).withParents())
                 .then()
                 .onErrorResume(
                         NodeExistsException.class,

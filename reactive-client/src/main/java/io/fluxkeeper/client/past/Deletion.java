@@ -4,7 +4,6 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PastEvent;
-import io.fluxkeeper.core.protocol.PointInTime;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.List;
 import java.util.Optional;
@@ -66,21 +65,6 @@ public record Deletion(Zxid first, Zxid last, boolean truncated) {
                 && other.missing() > 0
                 && (chosen.timeMillis() - other.endMillis() <= PastEvent.NEARBY_MILLIS
                         || !chosen.root() && other.missing() > chosen.count());
-    }
-
-    /** Returns the point just before the latest deletion of a subtree's root. Fails if that point is not kept, or in doubt. */
-    public static Mono<PointInTime> beforeRoot(PastPages pages) {
-        return ofRoot(pages, null).map(event -> {
-            if (event.earliest() != null) {
-                throw new RefusedException(ServerReply.Refused.at(
-                        event.last(),
-                        ErrorCode.PAST_INCOMPLETE,
-                        pages.path().value(),
-                        "the deletion of " + pages.path() + " may have begun at zxid " + event.earliest() + " or at "
-                                + event.first() + "; pick a point from its timeline"));
-            }
-            return event.before();
-        });
     }
 
     /**

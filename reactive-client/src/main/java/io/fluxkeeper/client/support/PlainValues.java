@@ -3,6 +3,7 @@ package io.fluxkeeper.client.support;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,20 @@ import org.jspecify.annotations.Nullable;
  * Reads a typed value that other programs may store as plain text or bytes, as {@code put} and the command
  * line do. Text and bytes in the codec's form, as settings store them, are readable too.
  */
-public record PlainValues<T>(TypedCodec<T> codec) {
+public record PlainValues<T>(TypedCodec<T> codec) implements ValueFormat<T> {
+    @Override
+    public T read(ZnodePath znode, byte @Nullable [] data) {
+        T value;
+        try {
+            value = read(data == null ? new byte[0] : data);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException(znode + ": the data " + invalid.getMessage(), invalid);
+        }
+        if (value == null) {
+            throw new IllegalArgumentException(znode + ": the data is null");
+        }
+        return value;
+    }
 
     /** @throws IllegalArgumentException if the data does not match the type */
     public @Nullable T read(byte @Nullable [] data) {
@@ -36,7 +50,8 @@ public record PlainValues<T>(TypedCodec<T> codec) {
         }
     }
 
-    /** Writes text and bytes as they are, unless {@link #read} would take them for the codec's form of another value. */
+    /** Writes text and bytes as they are, unless {@link #read(byte[])} would take them for the codec's form of another value. */
+    @Override
     public byte[] write(T value) {
         byte[] plain = isPlainType() ? bytesOf(value) : null;
         return plain != null && Objects.deepEquals(read(plain), value) ? plain : codec.write(value);

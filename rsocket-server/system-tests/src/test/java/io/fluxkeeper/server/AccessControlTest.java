@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.RefusedException;
@@ -14,7 +15,6 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.znode.Acl;
-import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -70,7 +70,7 @@ class AccessControlTest {
     @Test
     void onlyIdentitiesInTheAclCanReadAndWrite() {
         FluxkeeperClient anna = client("anna:secret");
-        anna.raw().create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
+        anna.raw().create(CreateSpec.of("/mine").data(new byte[] {1}).acl(MINE)).block(SOON);
         FluxkeeperClient again = client("anna:secret");
         assertThat(again.raw().get("/mine").block(SOON).data()).containsExactly(1);
         assertThat(again.whoAmI().block(SOON)).contains(new Identity("digest", "anna:x"));
@@ -79,7 +79,7 @@ class AccessControlTest {
             assertDenied(() -> other.raw().exists("/mine").block(SOON));
             assertDenied(() -> other.raw().children("/mine").block(SOON));
             assertDenied(() -> other.raw().set("/mine", null).block(SOON));
-            assertDenied(() -> other.raw().setAcl("/mine", null).block(SOON));
+            assertDenied(() -> other.raw().setAcl("/mine", null, -1).block(SOON));
             assertDenied(() -> other.raw().acl("/mine").block(SOON));
             assertDenied(() -> other.raw().create("/mine/a", null).block(SOON));
         }
@@ -92,7 +92,7 @@ class AccessControlTest {
         FluxkeeperClient anna = client("anna:secret");
         ZooKeeper zooKeeper = peer.zooKeeper(event -> {});
         List<Acl> nothing = List.of(new Acl(0, Identity.ANYONE));
-        anna.raw().create("/closed", null, CreateMode.PERSISTENT, nothing).block(SOON);
+        anna.raw().create(CreateSpec.of("/closed").acl(nothing)).block(SOON);
         zooKeeper.create(
                 "/shut",
                 null,
@@ -100,7 +100,7 @@ class AccessControlTest {
                 org.apache.zookeeper.CreateMode.PERSISTENT);
         for (String path : List.of("/closed", "/shut")) {
             assertDenied(() -> anna.raw().get(path).block(SOON));
-            assertDenied(() -> anna.raw().setAcl(path, null).block(SOON));
+            assertDenied(() -> anna.raw().setAcl(path, null, -1).block(SOON));
             assertThatThrownBy(() -> zooKeeper.getACL(path, null)).isInstanceOf(KeeperException.NoAuthException.class);
             assertThat(peer.operator().raw().acl(path).block(SOON).acl()).isEqualTo(nothing);
         }
@@ -109,7 +109,7 @@ class AccessControlTest {
     @Test
     void multiZnodeReadsCheckEachAclSeparately() {
         FluxkeeperClient anna = client("anna:secret");
-        anna.raw().create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
+        anna.raw().create(CreateSpec.of("/mine").data(new byte[] {1}).acl(MINE)).block(SOON);
         anna.raw().create("/open", new byte[] {2}).block(SOON);
         List<ReadOperation> reads =
                 List.of(new ReadOperation.Get(ZnodePath.of("/mine")), new ReadOperation.Get(ZnodePath.of("/open")));
@@ -133,7 +133,7 @@ class AccessControlTest {
         FluxkeeperClient anna = client("anna:secret");
         anna.raw().create("/a", null).block(SOON);
         anna.raw()
-                .create("/a/secret", new byte[] {1}, CreateMode.PERSISTENT, MINE)
+                .create(CreateSpec.of("/a/secret").data(new byte[] {1}).acl(MINE))
                 .block(SOON);
         anna.raw().create("/a/open", null).block(SOON);
         BlockingQueue<String> seen = new LinkedTransferQueue<>();
@@ -151,11 +151,11 @@ class AccessControlTest {
         assertThat(next(seen)).isEqualTo("present /a");
         assertThat(next(seen)).isEqualTo("present /a/open");
         anna.raw().set("/a/secret", new byte[] {2}).block(SOON);
-        anna.raw().setAcl("/a/secret", null).block(SOON);
+        anna.raw().setAcl("/a/secret", null, -1).block(SOON);
         assertThat(next(seen)).isEqualTo("CREATED /a/secret data");
         anna.raw().set("/a/secret", new byte[] {3}).block(SOON);
         assertThat(next(seen)).isEqualTo("DATA_CHANGED /a/secret data");
-        anna.raw().setAcl("/a/secret", MINE).block(SOON);
+        anna.raw().setAcl("/a/secret", MINE, -1).block(SOON);
         assertThat(next(seen)).isEqualTo("DELETED /a/secret ");
         anna.raw().set("/a/secret", new byte[] {4}).block(SOON);
         anna.raw().delete("/a/secret").block(SOON);
@@ -186,9 +186,9 @@ class AccessControlTest {
         assertThatThrownBy(() -> other.setData("/zk", null, -1)).isInstanceOf(KeeperException.NoAuthException.class);
 
         // The client cannot read the znode when it changes, so the watch is consumed without an event.
-        peer.operator().raw().setAcl("/zk", MINE_OF_ANNA).block(SOON);
+        peer.operator().raw().setAcl("/zk", MINE_OF_ANNA, -1).block(SOON);
         anna.setData("/zk", new byte[] {2}, -1);
-        peer.operator().raw().setAcl("/zk", null).block(SOON);
+        peer.operator().raw().setAcl("/zk", null, -1).block(SOON);
         other.sync("/", (code, path, context) -> {}, null);
         assertThat(other.getData("/zk", false, null)).containsExactly(2);
         SinglePeerEnsemble.awaitEvents(other);
@@ -209,9 +209,9 @@ class AccessControlTest {
     @Test
     void operatorCanRepairAnAclLockout() throws Exception {
         FluxkeeperClient anna = client("anna:secret");
-        anna.raw().setAcl("/", List.of(new Acl(Acl.READ, Identity.ANYONE))).block(SOON);
+        anna.raw().setAcl("/", List.of(new Acl(Acl.READ, Identity.ANYONE)), -1).block(SOON);
         assertDenied(() -> anna.raw().create("/x", null).block(SOON));
-        assertDenied(() -> anna.raw().setAcl("/", null).block(SOON));
+        assertDenied(() -> anna.raw().setAcl("/", null, -1).block(SOON));
         assertDenied(
                 () -> anna.admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON));
         FluxkeeperClient operator = peer.operator();
@@ -219,7 +219,7 @@ class AccessControlTest {
         anna.raw().create("/x", null).block(SOON);
         operator.admin().changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
         assertDenied(() -> anna.raw().create("/y", null).block(SOON));
-        operator.raw().setAcl("/", null).block(SOON);
+        operator.raw().setAcl("/", null, -1).block(SOON);
         anna.raw().create("/y", null).block(SOON);
     }
 
@@ -230,10 +230,8 @@ class AccessControlTest {
         FluxkeeperClient many = client(proofs);
         many.raw().create("/many", null).block(SOON);
         for (ThrowingCallable call : List.<ThrowingCallable>of(
-                () -> many.raw().setAcl("/many", MINE).block(SOON),
-                () -> many.raw()
-                        .create("/mine", null, CreateMode.PERSISTENT, MINE)
-                        .block(SOON))) {
+                () -> many.raw().setAcl("/many", MINE, -1).block(SOON),
+                () -> many.raw().create(CreateSpec.of("/mine").acl(MINE)).block(SOON))) {
             assertThatThrownBy(call)
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("INVALID_ACL")
@@ -262,10 +260,7 @@ class AccessControlTest {
     @Test
     void unenforcedAclViolationsAreCounted() throws Exception {
         peer.operator().admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
-        client("anna:secret")
-                .raw()
-                .create("/mine", null, CreateMode.PERSISTENT, MINE)
-                .block(SOON);
+        client("anna:secret").raw().create(CreateSpec.of("/mine").acl(MINE)).block(SOON);
         FluxkeeperClient other = client("bert:secret");
         double before = wouldRefuse();
         other.raw().get("/mine").block(SOON);

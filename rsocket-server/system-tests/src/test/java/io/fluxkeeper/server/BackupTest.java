@@ -167,7 +167,7 @@ class BackupTest {
     private static void writeWhatRequestsDoNotTell(FluxkeeperClient client) {
         client.raw().create("/b", null).block(SOON);
         client.raw()
-                .set("/b", null, 7)
+                .set("/b", null, 7, false)
                 .onErrorComplete(BadVersionException.class)
                 .block(SOON);
         client.raw().create("/b/n-", null, CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);

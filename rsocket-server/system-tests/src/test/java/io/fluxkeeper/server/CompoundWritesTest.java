@@ -12,9 +12,9 @@ import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.NotEmptyException;
+import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.WhenBuilder;
 import io.fluxkeeper.core.protocol.Condition;
-import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -65,15 +65,19 @@ class CompoundWritesTest {
 
     @Test
     void createWithParentsCreatesAncestorsAndCreateOrGetReturnsTheExistingZnode() throws Exception {
-        ServerReply.Created first =
-                client.raw().createWithParents("/a/b/c", new byte[] {1}).block(SOON);
-        ServerReply.Created again =
-                client.raw().createOrGet("/a/b/c", new byte[] {2}).block(SOON);
+        ServerReply.Created first = client.raw()
+                .create(CreateSpec.of("/a/b/c").data(new byte[] {1}).withParents())
+                .block(SOON);
+        ServerReply.Created again = client.raw()
+                .create(CreateSpec.of("/a/b/c").data(new byte[] {2}).orGet())
+                .block(SOON);
 
         assertThat(again.stat()).isEqualTo(first.stat());
         assertThat(again.stat().czxid()).isLessThan(again.zxid());
         assertThat(client.raw().get("/a/b/c").block(SOON).data()).containsExactly(1);
-        assertThatThrownBy(() -> client.raw().createWithParents("/a/b/c", null).block(SOON))
+        assertThatThrownBy(() -> client.raw()
+                        .create(CreateSpec.of("/a/b/c").withParents())
+                        .block(SOON))
                 .isInstanceOf(NodeExistsException.class);
         assertEvents(EventType.NodeCreated, "/a", "/a/b", "/a/b/c");
     }
@@ -104,29 +108,28 @@ class CompoundWritesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void oneOfTwoClientsFindsTheConditionTrue() throws Exception {
         WhenBuilder take = client.when(Condition.absent("/leader"))
                 .then(multi -> multi.create("/leader", new byte[] {1}, CreateMode.EPHEMERAL)
                         .set("/leader", new byte[] {2}, 0))
                 .otherwise(multi -> multi.create("/waiting", null, CreateMode.PERSISTENT));
 
-        ServerReply.Chosen first = take.commit().block(SOON);
-        ServerReply.Chosen second = take.commit().block(SOON);
+        Outcome first = take.run().block(SOON);
+        Outcome second = take.run().block(SOON);
 
         assertThat(first.held()).isTrue();
-        assertThat(first.results()).hasSize(2);
+        assertThat(first.stat(1).version()).isOne();
         assertThat(second.held()).isFalse();
         assertThat(client.raw().get("/leader").block(SOON).data()).containsExactly(2);
         assertEvents(EventType.NodeCreated, "/leader");
         assertEvents(EventType.NodeDataChanged, "/leader");
         assertEvents(EventType.NodeCreated, "/waiting");
-        assertThatThrownBy(() -> take.commit().block(SOON))
+        assertThatThrownBy(() -> take.run().block(SOON))
                 .isInstanceOf(NodeExistsException.class)
                 .hasMessage("NODE_EXISTS: otherwise[0]: /waiting exists already");
         assertThatThrownBy(() -> client.when()
                         .then(multi -> multi.delete("no path", -1))
-                        .commit()
+                        .run()
                         .block(SOON))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageContaining("a path must start with /");
@@ -136,33 +139,30 @@ class CompoundWritesTest {
     void getAndSetAndGetAndDeleteReturnThePreviousValue() {
         client.raw().create("/a", new byte[] {1}).block(SOON);
         assertThat(client.raw()
-                        .getAndSet("/a", new byte[] {2})
+                        .set("/a", new byte[] {2}, -1, true)
                         .block(SOON)
                         .previous()
                         .data())
                 .containsExactly(1);
-        assertThat(client.raw().getAndDelete("/a", 1).block(SOON).previous().data())
+        assertThat(client.raw().delete("/a", 1, true).block(SOON).previous().data())
                 .containsExactly(2);
         client.raw().create("/a", new byte[512]).block(SOON);
-        assertThatThrownBy(() -> client.raw().getAndDelete("/a").block(SOON))
+        assertThatThrownBy(() -> client.raw().delete("/a", -1, true).block(SOON))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageStartingWith("REPLY_TOO_LARGE: /a has 512 bytes");
         assertThat(client.raw().exists("/a").block(SOON)).isNotNull();
     }
 
     @Test
-    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void longSequenceNumbersAreOrderedWithinAMulti() {
         CreateSpec job = CreateSpec.of("/jobs/")
                 .mode(CreateMode.PERSISTENT_SEQUENTIAL)
                 .withParents()
                 .withLongNumber();
         String alone = client.raw().create(job).block(SOON).path().name();
-        List<String> together = client.multi().create(job).create(job).commit().block(SOON).results().stream()
-                .map(result -> ((OperationResult.Created) result).path().name())
-                .toList();
+        Outcome together = client.multi().create(job).create(job).run().block(SOON);
 
-        assertThat(List.of(alone, together.get(0), together.get(1)))
+        assertThat(List.of(alone, together.path(0).name(), together.path(1).name()))
                 .isSorted()
                 .doesNotHaveDuplicates()
                 .allMatch(name -> name.matches("\\d{23}"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class MetersTest {
                     .addresses(server.clientAddress().toString())
                     .connect()
                     .block(SOON);
-            Disposable watch = client.watch("/a" + start).subscribe();
+            Disposable watch = client.watch(WatchSpec.znode("/a" + start)).subscribe();
             await().atMost(SOON).until(() -> gauge("fluxkeeper.client.subscriptions") == 1);
 
             client.raw().create("/a" + start, null).block(SOON);

@@ -2,6 +2,7 @@ package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -32,7 +33,9 @@ class NewEnsembleTest {
                     ? builder.connect()
                     : ensemble.ready().then(builder.withoutSession().connect());
             ServerReply.Created created = Mono.usingWhen(
-                            client, first -> first.raw().createOrGet("/a", null), FluxkeeperClient::close)
+                            client,
+                            first -> first.raw().create(CreateSpec.of("/a").orGet()),
+                            FluxkeeperClient::close)
                     .block(SOON);
             assertThat(created.path().value()).isEqualTo("/a");
         } finally {

@@ -5,6 +5,7 @@ import static io.fluxkeeper.server.SinglePeerEnsemble.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
@@ -66,7 +67,7 @@ class OperatorPolicyTest {
         if (closedBy == ClosedBy.USERS) {
             peer.operator().admin().users().add("root", null).block(SOON);
         } else if (closedBy == ClosedBy.ROOT_ACL) {
-            peer.operator().raw().setAcl("/", READ_ONLY).block(SOON);
+            peer.operator().raw().setAcl("/", READ_ONLY, -1).block(SOON);
         }
     }
 
@@ -132,7 +133,7 @@ class OperatorPolicyTest {
 
         peer.client("digest", "anna:secret")
                 .raw()
-                .create("/secret", null, CreateMode.PERSISTENT, MINE)
+                .create(CreateSpec.of("/secret").acl(MINE))
                 .block(SOON);
 
         assertDenied(() -> writeMembers(stranger));
@@ -147,16 +148,15 @@ class OperatorPolicyTest {
         start(UnaryOperator.identity());
         FluxkeeperClient anna = peer.client("digest", "anna:secret");
         FluxkeeperClient eve = peer.client("digest", "eve:secret");
-        anna.raw().create("/anna", null, CreateMode.PERSISTENT, MINE).block(SOON);
-        peer.operator().raw().setAcl("/", READ_ONLY).block(SOON);
+        anna.raw().create(CreateSpec.of("/anna").acl(MINE)).block(SOON);
+        peer.operator().raw().setAcl("/", READ_ONLY, -1).block(SOON);
         String directory = "/zookeeper/quota/anna";
 
-        assertDenied(() ->
-                eve.raw().create(directory, null, CreateMode.PERSISTENT, MINE).block(SOON));
+        assertDenied(() -> eve.raw().create(CreateSpec.of(directory).acl(MINE)).block(SOON));
         assertDenied(
                 () -> eve.raw().create(directory, null, CreateMode.EPHEMERAL).block(SOON));
         anna.admin().setQuota("/anna", new QuotaLimits(null, null, 10L, null)).block(SOON);
-        assertDenied(() -> eve.raw().setAcl(directory, MINE).block(SOON));
+        assertDenied(() -> eve.raw().setAcl(directory, MINE, -1).block(SOON));
         assertDenied(() -> eve.raw().delete(directory + "/zookeeper_stats").block(SOON));
         anna.admin().deleteQuota("/anna").block(SOON);
 

@@ -100,7 +100,7 @@ class QuotaTest {
     void quotaUsageIsVisibleOnlyWithAdminPermission() {
         client.admin().setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
         client.raw()
-                .setAcl("/app", List.of(new Acl(Acl.ALL - Acl.ADMIN, Identity.ANYONE)))
+                .setAcl("/app", List.of(new Acl(Acl.ALL - Acl.ADMIN, Identity.ANYONE)), -1)
                 .block(SOON);
         assertDenied(() -> client.admin().quota("/app").block(SOON));
         assertThatThrownBy(() -> client.raw().create("/app/a", null).block(SOON))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.client.TreeEvent;
@@ -129,7 +130,7 @@ class RevertTest {
                 Named.of(
                         "an ACL",
                         top -> client.raw()
-                                .setAcl(top + "/created", List.of(ANNAS))
+                                .setAcl(top + "/created", List.of(ANNAS), -1)
                                 .block(SOON)),
                 Named.of("a child", top -> put(top + "/created/child", "later")),
                 Named.of("a create", top -> put(top + "/deleted", "later")),
@@ -191,7 +192,8 @@ class RevertTest {
             byte[] value = new byte[700_000];
             new SplittableRandom(1).nextBytes(value);
             Zxid good = Flux.just("/big/a", "/big/b")
-                    .concatMap(path -> writer.raw().createWithParents(path, value))
+                    .concatMap(path ->
+                            writer.raw().create(CreateSpec.of(path).data(value).withParents()))
                     .blockLast(SOON)
                     .zxid();
             writer.raw().deleteSubtree("/big").blockLast(SOON);
@@ -228,9 +230,9 @@ class RevertTest {
     void anAclThatGrantsOtherPermissionsIsRestoredOnlyOnRequest() {
         List<Acl> bobs = List.of(ANNAS, new Acl(Acl.READ, new Identity("ip", "10.0.0.1")));
         put("/acl", "for bob");
-        Zxid good = client.raw().setAcl("/acl", bobs).block(SOON).zxid();
+        Zxid good = client.raw().setAcl("/acl", bobs, -1).block(SOON).zxid();
         client.raw()
-                .setAcl("/acl", List.of(ANNAS, new Acl(Acl.READ, new Identity("ip", "10.0.0.2"))))
+                .setAcl("/acl", List.of(ANNAS, new Acl(Acl.READ, new Identity("ip", "10.0.0.2"))), -1)
                 .block(SOON);
 
         assertRefused(client.asOf(good).previewRevert("/acl"), ErrorCode.INVALID_ACL, "reopen");
@@ -262,7 +264,7 @@ class RevertTest {
     @Test
     void aPurgedSecretLeavesThePastTheHistoryAndLaterBackups(@TempDir Path backups) throws Exception {
         put("/vault/700", "hunter2");
-        client.raw().setAcl("/vault/700", List.of(ANNAS)).block(SOON);
+        client.raw().setAcl("/vault/700", List.of(ANNAS), -1).block(SOON);
         Zxid leaked = Flux.range(0, 3_000)
                 .filter(i -> i != 700)
                 .flatMap(i -> client.at("/vault/" + i).put("v"))
@@ -272,9 +274,7 @@ class RevertTest {
         deleteAll("/vault");
         await().atMost(SOON).until(() -> backup(backups).contains("hunter2"));
         assertThat(client.asOf(leaked).get("/vault/700").block(SOON).text()).isEqualTo("hunter2");
-        client.raw()
-                .create("/vault-acl", null, CreateMode.PERSISTENT, List.of(ANNAS))
-                .block(SOON);
+        client.raw().create(CreateSpec.of("/vault-acl").acl(List.of(ANNAS))).block(SOON);
         SinglePeerEnsemble.assertDenied(() -> client.admin().purge("/vault/700").block(SOON));
 
         peer.operator().admin().purge("/vault/700").block(SOON);

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.inspect.RecipeSurvey;
 import io.fluxkeeper.client.inspect.ZnodeLister;
@@ -393,7 +394,7 @@ class SubtreeHoldersTest {
     @Test
     void znodesThatOnlyResembleARecipeAreSearchedLikeOthers() {
         for (String path : List.of("/like/run/states", "/like/run/results", "/like/set/workers/x")) {
-            client.raw().createWithParents(path, null).block(SOON);
+            client.raw().create(CreateSpec.of(path).withParents()).block(SOON);
         }
         client.raw()
                 .create("/like/run/plan", "{\"tasks\":1,\"queue\":\"a//b\"}".getBytes(UTF_8))
@@ -414,7 +415,7 @@ class SubtreeHoldersTest {
     void longQueuesAreCountedWithoutReadingTheirElements() {
         for (String path :
                 List.of("/long/ours/ready/900-0000000000", "/long/ours/later", "/long/ours/claims", "/long/theirs")) {
-            client.raw().createWithParents(path, null).block(SOON);
+            client.raw().create(CreateSpec.of(path).withParents()).block(SOON);
         }
         long oldest = client.raw()
                 .exists("/long/ours/ready/900-0000000000")
@@ -436,7 +437,7 @@ class SubtreeHoldersTest {
 
     @Test
     void lockMaySpanSeveralPages() throws IOException {
-        client.raw().createWithParents("/wide/lock", null).block(SOON);
+        client.raw().create(CreateSpec.of("/wide/lock").withParents()).block(SOON);
         client.raw()
                 .create("/wide/lock/z-lock-", "first".getBytes(UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL)
                 .block(SOON);

@@ -3,6 +3,7 @@ package io.fluxkeeper.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.LockKind;
@@ -55,7 +56,7 @@ class UndoAccidentTest {
             }
             FluxkeeperClient anna = peer.client("digest", ANNA);
             FluxkeeperClient others = peer.client();
-            anna.raw().create("/config", null, CreateMode.PERSISTENT, aclOf(0)).block(SOON);
+            anna.raw().create(CreateSpec.of("/config").acl(aclOf(0))).block(SOON);
             Zxid written = inBatches(
                     anna,
                     ZNODES,

@@ -3,6 +3,7 @@ package io.fluxkeeper.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperAdmin;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.PastTree;
@@ -19,7 +20,6 @@ import io.fluxkeeper.server.operator.CommandLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -174,9 +174,6 @@ class UndoBesideProgramsTest {
         client.raw().delete("/paused").block(SOON);
 
         String choice = run(1, "revert /paused --undelete --yes");
-        assertThatThrownBy(() ->
-                        client.raw().beforeDeletion("/paused", Instant.EPOCH).block(SOON))
-                .hasMessageContaining("may have begun");
         run(0, "revert /paused --undelete --yes " + earliestStart(choice));
 
         assertThat(peer.children("/paused")).hasSize(10);
@@ -286,7 +283,7 @@ class UndoBesideProgramsTest {
 
     /** Fills and deletes a directory whose ACL gives nobody ADMIN, and returns the point in between. */
     private static Zxid loseJobsWithoutAdmin(String parent) {
-        client.raw().create(parent, null, CreateMode.PERSISTENT, NO_ADMIN).block(SOON);
+        client.raw().create(CreateSpec.of(parent).acl(NO_ADMIN)).block(SOON);
         produce(parent, 10, 8_000);
         Zxid good = client.lastSeen();
         run(0, "delete -r " + parent);
@@ -310,7 +307,7 @@ class UndoBesideProgramsTest {
     @Test
     void namesThatCannotBeReservedMakeTheRevertPartial() {
         loseJobsWithoutAdmin("/taken");
-        client.raw().create("/taken", null, CreateMode.PERSISTENT, NO_ADMIN).block(SOON);
+        client.raw().create(CreateSpec.of("/taken").acl(NO_ADMIN)).block(SOON);
         produce("/taken", 1, 8_000);
 
         assertThat(run(1, "revert /taken --undelete --yes")).contains("Partly reverted", "ADMIN");
@@ -322,7 +319,7 @@ class UndoBesideProgramsTest {
         Revert partial = client.asOf(loseJobsWithoutAdmin("/meanwhile"))
                 .previewRevert("/meanwhile", new RevertOptions(false, true, List.of()))
                 .block(SOON);
-        client.raw().create("/meanwhile", null, CreateMode.PERSISTENT, NO_ADMIN).block(SOON);
+        client.raw().create(CreateSpec.of("/meanwhile").acl(NO_ADMIN)).block(SOON);
 
         assertThatThrownBy(() -> partial.apply().block(SOON)).hasMessageContaining("/meanwhile has changed");
         assertThat(peer.children("/meanwhile")).hasSize(10);
@@ -477,7 +474,9 @@ class UndoBesideProgramsTest {
         put("/bulk", "");
         Flux.range(0, 100)
                 .flatMap(i -> client.raw()
-                        .create("/bulk/" + "\u4e16".repeat(100) + i, new byte[300], CreateMode.PERSISTENT, acl))
+                        .create(CreateSpec.of("/bulk/" + "\u4e16".repeat(100) + i)
+                                .data(new byte[300])
+                                .acl(acl)))
                 .blockLast(SOON);
         String export = cli.run("export", "--acl", "/bulk").out();
 

@@ -179,7 +179,7 @@ class UndoRoutesTest {
         List.of("0", "1", "2").forEach(name -> put("/partial/" + name, "bad"));
         String apply = withCode("/revert?path=/partial&partial=1&at=" + good);
         put("/partial/1", "newer");
-        client.raw().setAcl("/partial/2", null).block(SOON);
+        client.raw().setAcl("/partial/2", null, -1).block(SOON);
         put("/partial/3", "newer");
         client.raw().delete("/partial/4").block(SOON);
         put("/partial/added", "newer");

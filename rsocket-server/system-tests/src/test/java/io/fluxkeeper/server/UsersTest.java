@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
@@ -70,11 +71,9 @@ class UsersTest {
         FluxkeeperClient anna = peer.client("user", "anna:secret");
         assertThat(anna.whoAmI().block(SOON)).contains(ANNA);
         anna.raw()
-                .create(
-                        "/mine",
-                        new byte[] {1},
-                        CreateMode.PERSISTENT,
-                        List.of(new Acl(Acl.ALL, new Identity("auth", ""))))
+                .create(CreateSpec.of("/mine")
+                        .data(new byte[] {1})
+                        .acl(List.of(new Acl(Acl.ALL, new Identity("auth", "")))))
                 .block(SOON);
         assertThat(anna.raw().acl("/mine").block(SOON).acl()).isEqualTo(ANNAS);
         assertThat(peer.client("user", "anna:" + token)
@@ -96,7 +95,9 @@ class UsersTest {
     void shellCredentialsAccumulateAndAWrongOneChangesNothing() {
         operator.admin().users().add("anna", "secret").block(SOON);
         operator.raw()
-                .create("/mine", "hers".getBytes(StandardCharsets.UTF_8), CreateMode.PERSISTENT, ANNAS)
+                .create(CreateSpec.of("/mine")
+                        .data("hers".getBytes(StandardCharsets.UTF_8))
+                        .acl(ANNAS))
                 .block(SOON);
         String script = """
                 get /mine
@@ -129,7 +130,7 @@ class UsersTest {
     void newPasswordTakesEffectImmediatelyAndChangesNoAcl() {
         operator.admin().users().add("anna", "secret").block(SOON);
         FluxkeeperClient before = peer.client("user", "anna:secret");
-        before.raw().create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
+        before.raw().create(CreateSpec.of("/mine").acl(ANNAS)).block(SOON);
         operator.admin().users().setPassword("anna", "other").block(SOON);
         assertDenied(() -> peer.client("user", "anna:secret"));
         peer.client("user", "anna:other").raw().get("/mine").block(SOON);
@@ -140,7 +141,7 @@ class UsersTest {
     void removedUserIsDisconnectedAndCannotAuthenticate() {
         operator.admin().users().add("anna", "secret").block(SOON);
         FluxkeeperClient anna = peer.client("user", "anna:secret");
-        anna.raw().create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
+        anna.raw().create(CreateSpec.of("/mine").acl(ANNAS)).block(SOON);
         operator.admin().users().remove("anna").block(SOON);
         anna.sessionStates().ofType(SessionState.Suspended.class).next().block(SOON);
         assertDenied(() -> peer.client("user", "anna:secret"));
@@ -209,7 +210,7 @@ class UsersTest {
                 assertDenied(() -> other.raw().childNames(ChildrenSpec.of(path)).blockLast(SOON));
                 assertDenied(() -> other.raw().set(path, null).block(SOON));
                 assertDenied(() -> other.raw().delete(path).block(SOON));
-                assertDenied(() -> other.raw().setAcl(path, null).block(SOON));
+                assertDenied(() -> other.raw().setAcl(path, null, -1).block(SOON));
                 assertDenied(() -> other.raw().create(path, null).block(SOON));
                 assertDenied(() -> other.raw().create(path + "/x", null).block(SOON));
                 assertThatThrownBy(() -> watcher.exists(path, false))
@@ -257,7 +258,7 @@ class UsersTest {
                         .block(SOON))
                 .hasMessageContaining("password pbkdf2-sha256");
         assertThatThrownBy(() ->
-                        operator.raw().setAcl("/zookeeper/users/anna", null).block(SOON))
+                        operator.raw().setAcl("/zookeeper/users/anna", null, -1).block(SOON))
                 .hasMessageContaining("the ACL of a user znode cannot be changed");
         assertThatThrownBy(() -> operator.raw()
                         .create("/zookeeper/users/e", null, CreateMode.EPHEMERAL)

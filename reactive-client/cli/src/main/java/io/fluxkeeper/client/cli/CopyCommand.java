@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.core.Zxid;
@@ -176,7 +177,7 @@ final class CopyCommand extends ServiceCommand {
      */
     private boolean destinationExists(FluxkeeperClient target, BlockingClient other) throws InterruptedException {
         if (to.isRoot()) {
-            return other.await(target.raw().children("/", null, 2)).names().stream()
+            return other.await(target.raw().children("/", null, 2, Freshness.local())).names().stream()
                     .anyMatch(name -> !ReservedZnodes.contain(target.root(), to.child(name)));
         }
         return other.awaitNullable(target.raw().exists(to.value())) != null;

@@ -155,8 +155,8 @@ final class CreateCommand extends ServiceCommand {
     private void createParents(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             try {
-                service.awaitWrite(
-                        client.raw().create(path.substring(0, end), null, CreateMode.PERSISTENT, aclOrNull()));
+                service.awaitWrite(client.raw()
+                        .create(CreateSpec.of(path.substring(0, end)).acl(aclOrNull())));
             } catch (NodeExistsException alreadyExists) {
                 // this parent already exists; continue with the next level
             }

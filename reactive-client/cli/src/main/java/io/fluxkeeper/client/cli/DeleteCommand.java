@@ -90,10 +90,7 @@ final class DeleteCommand extends ServiceCommand {
 
     private int deleteOne(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forWrites();
-        ServerReply.Deleted reply = service.awaitWrite(
-                previous
-                        ? client.raw().getAndDelete(path.value(), extent.version)
-                        : client.raw().delete(path.value(), extent.version));
+        ServerReply.Deleted reply = service.awaitWrite(client.raw().delete(path.value(), extent.version, previous));
         Previous deleted = reply.previous();
         if (environment().json() || deleted != null) {
             printData(

@@ -297,7 +297,11 @@ final class ImportCommand extends ServiceCommand {
 
     private static Mono<Void> replace(FluxkeeperClient client, ImportedLine znode) {
         if (znode.isRoot() && znode.data == null) {
-            return znode.hasAcl ? client.raw().setAcl(znode.path, znode.acl).then() : Mono.empty();
+            return znode.hasAcl
+                    ? client.raw()
+                            .setAcl(znode.path, znode.acl, Operation.ANY_VERSION)
+                            .then()
+                    : Mono.empty();
         }
         return znode.hasAcl
                 ? replace(client.multi(), znode).run().then()

@@ -6,6 +6,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ListedChild;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -71,7 +72,7 @@ final class RecursiveSetAcl {
     }
 
     private Flux<String> set(ZnodePath path) {
-        return Mono.defer(() -> client.raw().setAcl(path.value(), acl))
+        return Mono.defer(() -> client.raw().setAcl(path.value(), acl, Operation.ANY_VERSION))
                 .doOnNext(done -> changed.incrementAndGet())
                 .flatMapMany(done ->
                         done.stat().numChildren() > 0 && done.stat().pzxid().isAfter(began)

@@ -54,10 +54,7 @@ final class SetCommand extends ServiceCommand {
         byte[] value = source.requiredBytes(data, environment());
         service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
-        ServerReply.DataSet reply = service.awaitWrite(
-                previous
-                        ? client.raw().getAndSet(path.value(), value, version)
-                        : client.raw().set(path.value(), value, version));
+        ServerReply.DataSet reply = service.awaitWrite(client.raw().set(path.value(), value, version, previous));
         Previous replaced = reply.previous();
         Supplier<JsonLine> json = () -> new JsonLine()
                 .put("path", path.value())

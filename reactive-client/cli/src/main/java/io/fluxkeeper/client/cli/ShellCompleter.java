@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.core.TerminalOutput;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,7 @@ final class ShellCompleter implements Completer {
             }
             // Names are sorted, so listing from the typed prefix onwards returns the matches first.
             String after = typedPrefix.isEmpty() ? null : typedPrefix;
-            names.addAll(service.await(client.raw().children(parent, after, NAMES_MAX))
+            names.addAll(service.await(client.raw().children(parent, after, NAMES_MAX, Freshness.local()))
                     .names());
             return names.stream()
                     .filter(name -> name.startsWith(typedPrefix))

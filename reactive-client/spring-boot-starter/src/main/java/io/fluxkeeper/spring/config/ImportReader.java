@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring.config;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.FluxkeeperException;
@@ -131,7 +132,8 @@ abstract class ImportReader implements Ordered {
         ZnodePropertySource source = Mono.usingWhen(
                         // Without a quorum, a client with a user's credentials would never finish connecting.
                         allowStale ? Mono.fromSupplier(builder::start) : builder.connect(),
-                        client -> client.orStale(
+                        client -> ClientInternals.orStale(
+                                        client,
                                         freshness,
                                         either -> ZnodePropertySource.unread(imported)
                                                 .versions(either)

@@ -1,6 +1,7 @@
 package io.fluxkeeper.spring.config;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -42,7 +43,8 @@ final class Subtree {
     }
 
     static Flux<Snapshot> snapshots(FluxkeeperClient client, ZnodePath path) {
-        return Flux.defer(() -> client.observe(path.value()).mapNotNull(new Subtree(path)::after))
+        return Flux.defer(() -> client.observe(ObserveSpec.subtree(path.value()).includingData())
+                        .mapNotNull(new Subtree(path)::after))
                 .onBackpressureLatest();
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring.integration;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -29,7 +30,7 @@ public final class FluxkeeperLockRegistry implements ExpirableLockRegistry {
     public FluxkeeperLockRegistry(FluxkeeperClient client, String path) {
         this.client = client;
         this.prefix = ZnodePath.of(path).equals(ZnodePath.ROOT) ? path : path + "/";
-        client.beforeClose(holds.drain());
+        ClientInternals.shutdown(client).onClose(holds.drain());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring.leader;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -206,7 +207,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
         if (executorsWillWait) {
             candidacies.values().forEach(election -> keptForExecutors.add(election.holdIfUsedDirectly()));
-            keptForExecutors.add(client.recipeHost().shutdown().onStop(Mono.fromRunnable(keptForExecutors::dispose)));
+            keptForExecutors.add(ClientInternals.shutdown(client).onStop(Mono.fromRunnable(keptForExecutors::dispose)));
         }
         Flux.fromIterable(candidacies.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))

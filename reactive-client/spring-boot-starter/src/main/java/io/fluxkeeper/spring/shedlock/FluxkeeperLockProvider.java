@@ -1,6 +1,7 @@
 package io.fluxkeeper.spring.shedlock;
 
 import io.fluxkeeper.client.BadVersionException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
@@ -49,7 +50,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     /** Creates the lock's znode and emits its version; empty if another instance created it first. */
     private Mono<Integer> create(String znode, Instant until) {
         ZnodePath path = ZnodePath.of(znode);
-        FluxkeeperClient recipe = client.forRecipe(path);
+        FluxkeeperClient recipe = ClientInternals.forRecipe(client, path);
         return Directories.ensure(recipe, Objects.requireNonNull(path.parent()))
                 .then(recipe.raw().create(znode, bytesOf(until)))
                 .thenReturn(0)
@@ -62,7 +63,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
      */
     private Mono<Integer> replace(String znode, int version, Instant until) {
         return client.raw()
-                .set(znode, bytesOf(until), version)
+                .set(znode, bytesOf(until), version, false)
                 .map(set -> set.stat().version())
                 .onErrorComplete(BadVersionException.class)
                 .onErrorComplete(NoNodeException.class);

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.barrier;
 
 import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.SessionExpiredException;
@@ -80,7 +81,8 @@ public final class Barrier {
                         .members(session)
                         .filter(members -> members.size() >= parties)
                         .next()
-                        .then(Mono.defer(() -> Directories.ensure(session.forRecipe(path), path.child("open"))))
+                        .then(Mono.defer(
+                                () -> Directories.ensure(ClientInternals.forRecipe(session, path), path.child("open"))))
                         .then());
     }
 }

@@ -1,15 +1,11 @@
 package io.fluxkeeper.client.recipe.config;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.fluxkeeper.client.BadVersionException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
-import io.fluxkeeper.client.ZnodeHandle;
-import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.client.TypedZnode;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
-import io.fluxkeeper.client.support.Conflicts;
 import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -143,18 +139,12 @@ public final class Setting<T> {
      * match the type.
      */
     public Mono<T> get(FluxkeeperClient client) {
-        return client.raw()
-                .get(path.value())
-                .map(read -> codec(client).read(read.data()))
-                .onErrorComplete(NoNodeException.class);
+        return znode(client).get();
     }
 
     /** Replaces the value unconditionally, creating the znode and its parents if needed. */
     public Mono<Void> set(FluxkeeperClient client, T value) {
-        return Mono.defer(() -> client.forRecipe(path)
-                        .at(path.value())
-                        .put(codec(client).write(value)))
-                .then();
+        return znode(client).put(value).then();
     }
 
     /**
@@ -165,27 +155,10 @@ public final class Setting<T> {
      * @param initial the function's input if there is no value yet
      */
     public Mono<T> update(FluxkeeperClient client, T initial, UnaryOperator<T> change) {
-        SettingCodec<T> document = codec(client);
-        ZnodeHandle znode = client.at(path.value());
-        return znode.get()
-                .flatMap(stored -> {
-                    T changed = change.apply(document.read(stored.data()));
-                    return znode.set(document.rewrite(stored.data(), changed), stored.version())
-                            .thenReturn(changed);
-                })
-                .switchIfEmpty(Mono.defer(() -> {
-                    T changed = change.apply(initial);
-                    return create(client.forRecipe(path), document.write(changed))
-                            .thenReturn(changed);
-                }))
-                .retryWhen(Conflicts.retry(failure -> failure instanceof BadVersionException
-                        || failure instanceof NodeExistsException
-                        || failure instanceof NoNodeException));
+        return znode(client).update(initial, change);
     }
 
-    private Mono<Void> create(FluxkeeperClient client, byte[] data) {
-        ZnodePath parent = path.parent();
-        Mono<?> above = parent == null ? Mono.empty() : Directories.ensure(client, parent);
-        return above.then(client.raw().create(path.value(), data)).then();
+    private TypedZnode<T> znode(FluxkeeperClient client) {
+        return ClientInternals.typed(ClientInternals.forRecipe(client, path), path, codec(client));
     }
 }

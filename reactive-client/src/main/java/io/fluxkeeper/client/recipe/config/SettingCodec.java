@@ -3,29 +3,29 @@ package io.fluxkeeper.client.recipe.config;
 import io.fluxkeeper.client.support.ObservedData;
 import io.fluxkeeper.client.support.PlainValues;
 import io.fluxkeeper.client.support.TypedCodec;
-import io.fluxkeeper.client.support.UnknownFields;
+import io.fluxkeeper.client.support.ValueFormat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between znode data and objects of one type. */
-record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
+record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) implements ValueFormat<T> {
 
-    byte[] write(T value) {
-        if (value == null) {
-            throw new IllegalArgumentException("the value of the setting " + path + " must not be null");
-        }
-        return codec.write(value); // also for text, because settings of older releases read only the codec's form
+    /** Text too is stored in the codec's form, unlike in a {@code TypedZnode}. */
+    @Override
+    public byte[] write(T value) {
+        return codec.write(value);
     }
 
-    /** Encodes the changed value, preserving any stored JSON fields that {@code T} does not declare. */
-    byte[] rewrite(byte @Nullable [] stored, T changed) {
-        return UnknownFields.preserve(stored, write(changed), data -> codec.write(new PlainValues<>(codec).read(data)));
+    @Override
+    public byte[] reencode(ZnodePath znode, byte[] data) {
+        return codec.write(new PlainValues<>(codec).read(data));
     }
 
     /** @throws InvalidSettingException if the data does not match the type */
-    T read(byte @Nullable [] data) {
+    @Override
+    public T read(ZnodePath znode, byte @Nullable [] data) {
         return checked(() -> new PlainValues<>(codec).read(data));
     }
 
@@ -44,7 +44,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
     T readObserved(SortedMap<ZnodePath, byte[]> znodes) {
         znodes.forEach(this::requireIntact);
         byte[] data = znodes.get(path);
-        return read(data == ObservedData.NO_DATA ? null : data);
+        return read(path, data == ObservedData.NO_DATA ? null : data);
     }
 
     @SuppressWarnings("ReferenceEquality")

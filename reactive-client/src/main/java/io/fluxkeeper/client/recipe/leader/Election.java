@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.leader;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.Contender;
@@ -28,7 +29,7 @@ import reactor.core.publisher.Sinks;
 public final class Election {
     private final LockSpec lockSpec;
 
-    Election(LockSpec lockSpec) {
+    private Election(LockSpec lockSpec) {
         this.lockSpec = lockSpec;
     }
 
@@ -63,7 +64,7 @@ public final class Election {
             AtomicBoolean again = new AtomicBoolean();
             return Flux.defer(() -> term(client, work, again)).repeat(again::get);
         });
-        return client.recipeHost().shutdown().staysStopped(terms);
+        return ClientInternals.shutdown(client).staysStopped(terms);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
@@ -81,7 +82,7 @@ final class Acquisition implements Subscription {
         }
         // The lock must not be granted while the application closes what the work needs. The session's end fails
         // waiters too.
-        Shutdown shutdown = client.recipeHost().shutdown();
+        Shutdown shutdown = ClientInternals.shutdown(client);
         waiting.add(shutdown.onStop(Mono.fromRunnable(() -> {
             if (!shutdown.isClosing()) {
                 fail(Shutdown.stopped());
@@ -127,7 +128,7 @@ final class Acquisition implements Subscription {
     }
 
     private void begin() {
-        SessionId session = client.recipeHost().liveSession();
+        SessionId session = ClientInternals.recipeHost(client).liveSession();
         if (session != null) {
             contend(session);
             return;
@@ -136,7 +137,7 @@ final class Acquisition implements Subscription {
                 client.sessionEvents()
                         .ofType(SessionEvent.Opened.class)
                         .next()
-                        .switchIfEmpty(client.recipeHost().termination()),
+                        .switchIfEmpty(ClientInternals.recipeHost(client).termination()),
                 opened -> contend(opened.session()),
                 this::fail);
     }

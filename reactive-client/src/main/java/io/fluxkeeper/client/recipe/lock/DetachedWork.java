@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,7 +64,7 @@ final class DetachedWork<T> {
             return Mono.empty();
         }
         // Otherwise the session could close between the work's end and its result, which would then be a lost lease.
-        closeStep.update(client.recipeHost().shutdown().onStop(ended.asMono()));
+        closeStep.update(ClientInternals.shutdown(client).onStop(ended.asMono()));
         return OverrunDetector.nonNull(work.apply(fence));
     }
 

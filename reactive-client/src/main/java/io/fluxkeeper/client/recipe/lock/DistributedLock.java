@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Children;
@@ -62,7 +63,8 @@ public final class DistributedLock {
             HeldLocks outer = HeldLocks.of(caller.contextView(), spec);
             detached.subscribe(using(client, fence -> detached.begin(work, fence), outer, AtShutdown.AWAIT));
         });
-        return FatalErrors.guard(Mono.fromDirect(client.recipeHost().shutdown().staysStopped(locked.flux())));
+        return FatalErrors.guard(
+                Mono.fromDirect(ClientInternals.shutdown(client).staysStopped(locked.flux())));
     }
 
     /**
@@ -76,7 +78,7 @@ public final class DistributedLock {
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
         Flux<T> locked = Flux.deferContextual(
                 context -> using(client, work, HeldLocks.of(context, spec), AtShutdown.CANCEL_AND_FAIL));
-        return client.recipeHost().shutdown().staysStopped(locked);
+        return ClientInternals.shutdown(client).staysStopped(locked);
     }
 
     private <T> Flux<T> using(
@@ -117,7 +119,7 @@ public final class DistributedLock {
         });
     }
 
-    static void requireSession(FluxkeeperClient client) {
+    private static void requireSession(FluxkeeperClient client) {
         if (client.sessionTimeout().isZero()) {
             throw new IllegalArgumentException("a lock needs a session, but this client was built withoutSession()");
         }

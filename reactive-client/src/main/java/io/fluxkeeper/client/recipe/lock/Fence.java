@@ -7,11 +7,9 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -117,19 +115,6 @@ public final class Fence {
      * @param operations returns the builder to run, which is fenced even if it is not the given one
      */
     public Mono<Outcome> run(UnaryOperator<MultiBuilder> operations) {
-        return fenced(operations, MultiBuilder::run).map(done -> done.skip(checks.size()));
-    }
-
-    /** @deprecated Use {@link #run}. */
-    @Deprecated
-    public Mono<ServerReply.MultiDone> write(UnaryOperator<MultiBuilder> operations) {
-        return fenced(operations, MultiBuilder::commit)
-                .map(done -> new ServerReply.MultiDone(
-                        done.zxid(),
-                        done.results().subList(checks.size(), done.results().size())));
-    }
-
-    private <T> Mono<T> fenced(UnaryOperator<MultiBuilder> operations, Function<MultiBuilder, Mono<T>> submit) {
         FluxkeeperClient client = session;
         if (client == null) {
             return Mono.error(new IllegalStateException(
@@ -138,8 +123,9 @@ public final class Fence {
         return Mono.defer(() -> {
                     MultiBuilder checked = client.multi().addAll(checks);
                     MultiBuilder returned = operations.apply(checked);
-                    return submit.apply(returned == checked ? checked : returned.fencedBy(client, checks));
+                    return (returned == checked ? checked : returned.fencedBy(client, checks)).run();
                 })
+                .map(done -> done.skip(checks.size()))
                 .onErrorMap(this::isFenceFailure, lost -> new LeaseLostException(description, lost));
     }
 

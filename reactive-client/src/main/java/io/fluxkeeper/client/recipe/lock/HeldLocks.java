@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.support.BlockingContext;
 import io.fluxkeeper.core.protocol.LockKind;
@@ -117,7 +118,8 @@ record HeldLocks(Grant grant, @Nullable HeldLocks outer) {
     private Set<Grant> grantsOf(FluxkeeperClient client) {
         Set<Grant> grants = new LinkedHashSet<>();
         for (HeldLocks at = this; at != null; at = at.outer) {
-            if (at.grant.timer.client().recipeHost() == client.recipeHost() && !at.grant.isReleased()) {
+            if (ClientInternals.recipeHost(at.grant.timer.client()) == ClientInternals.recipeHost(client)
+                    && !at.grant.isReleased()) {
                 grants.add(at.grant);
             }
         }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.Stat;
@@ -35,7 +36,7 @@ final class IdleDirectories {
     private IdleDirectories() {}
 
     static IdleDirectories of(FluxkeeperClient client) {
-        return client.attachment(IdleDirectories.class, IdleDirectories::new);
+        return ClientInternals.attachment(client, IdleDirectories.class, IdleDirectories::new);
     }
 
     /**
@@ -48,7 +49,8 @@ final class IdleDirectories {
         Release release = new Release(client, client.lastSeen(), now(), new AtomicReference<>(stat));
         if (lastReleases.put(directory, release) == null) {
             Mono<Void> deletion = Mono.defer(() -> delete(directory)).cache();
-            Disposable atClose = client.beforeClose(deletion.timeout(CLOSE_DELAY_MAX, Mono.empty()));
+            Disposable atClose =
+                    ClientInternals.shutdown(client).onClose(deletion.timeout(CLOSE_DELAY_MAX, Mono.empty()));
             Mono.defer(() -> Mono.delay(untilIdle(directory)))
                     .repeat(() -> !untilIdle(directory).isZero())
                     .then(deletion)

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.Znode;
@@ -19,7 +20,7 @@ final class LockDirectories {
 
     /** Creates the directory and its missing parents. A top-level parent, such as {@code /locks}, is permanent. */
     static Mono<Stat> ensure(FluxkeeperClient session, ZnodePath directory) {
-        FluxkeeperClient client = session.forRecipe(directory);
+        FluxkeeperClient client = ClientInternals.forRecipe(session, directory);
         return Directories.ensure(
                 client,
                 directory,

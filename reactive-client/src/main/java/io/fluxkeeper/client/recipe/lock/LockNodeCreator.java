@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.OutcomeUnknownException;
@@ -117,7 +118,8 @@ final class LockNodeCreator {
      */
     private Mono<LockNodes> createInSameDirectories(List<Operation> creations) {
         // The nodes may belong to several locks, whose directories all exist.
-        RawClient inheriting = session.forRecipe(ZnodePath.ROOT).raw();
+        RawClient inheriting =
+                ClientInternals.forRecipe(session, ZnodePath.ROOT).raw();
         Mono<LockNodes> unchecked = inheriting.multi(creations).map(done -> taken(done.results(), done.zxid()));
         Mono<LockNodes> restart = Mono.error(() -> new WaitQueue.LockNodeGoneException(spec.toString()));
         List<Condition> same = sameDirectoryConditions();

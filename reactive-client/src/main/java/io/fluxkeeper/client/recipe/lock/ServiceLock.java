@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
@@ -91,7 +92,7 @@ final class ServiceLock implements LockAttempt, ServiceStream.Owner {
             TryLocks.of(client).markMissing();
             listener.onLost(null);
         } else {
-            listener.onLost(failure == null ? null : client.relativeError(failure));
+            listener.onLost(failure == null ? null : ClientInternals.relativeError(client, failure));
         }
     }
 

@@ -124,7 +124,7 @@ final class WaitQueue {
 
     /** Emits whether this node is the first child. This fast path reads only one name, however long the queue is. */
     private Mono<Boolean> isFirstChild() {
-        return client.raw().children(path, null, 1).map(page -> {
+        return client.raw().children(path, null, 1, Freshness.local()).map(page -> {
             requireSameDirectory(page);
             seen = page.zxid();
             return page.names().contains(node.first().name());

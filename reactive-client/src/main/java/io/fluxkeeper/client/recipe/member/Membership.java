@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
@@ -64,7 +65,7 @@ public final class Membership implements AutoCloseable {
 
     private Membership(FluxkeeperClient client, ZnodePath path, byte @Nullable [] data) {
         this.path = path;
-        this.client = client.forRecipe(parent());
+        this.client = ClientInternals.forRecipe(client, parent());
         this.data = data;
     }
 
@@ -144,7 +145,7 @@ public final class Membership implements AutoCloseable {
                     session = opened.session();
                     return maintain(client.inSession(opened.session()), opened.session());
                 })
-                .mergeWith(client.recipeHost().termination())
+                .mergeWith(ClientInternals.recipeHost(client).termination())
                 .subscribe(null, this::failed));
     }
 

@@ -1,7 +1,9 @@
 package io.fluxkeeper.client.recipe.partition;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
@@ -73,7 +75,7 @@ record GrantDirectory(FluxkeeperClient client, ZnodePath workers) {
 
     /** Creates the grants, unless their worker's znode is gone. Idempotent. */
     Mono<Void> create(ZnodePath worker, List<ZnodePath> grants, CreateMode mode) {
-        FluxkeeperClient recipe = client.forRecipe(path());
+        FluxkeeperClient recipe = ClientInternals.forRecipe(client, path());
         MultiBuilder multi = recipe.multi().check(worker.value(), Operation.ANY_VERSION);
         grants.forEach(grant -> multi.create(CreateSpec.of(grant.value()).mode(mode)));
         return multi.run()
@@ -116,7 +118,7 @@ record GrantDirectory(FluxkeeperClient client, ZnodePath workers) {
      */
     private Mono<String> sweepPage(@Nullable String after) {
         return client.raw()
-                .children(path().value(), after, batchSize())
+                .children(path().value(), after, batchSize(), Freshness.local())
                 .map(ServerReply.ChildNames::names)
                 .filter(names -> !names.isEmpty())
                 .flatMap(names -> client.at(workers.value())

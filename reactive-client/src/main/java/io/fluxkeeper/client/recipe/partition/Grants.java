@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.partition;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.RefusedException;
@@ -101,9 +102,8 @@ final class Grants {
         this.executor = executor;
         this.onChange = onChange;
         this.onFailure = onFailure;
-        Semaphore free = directory
-                .client()
-                .attachment(Budget.class, () -> new Budget(new Semaphore(EPHEMERALS_MAX)))
+        Semaphore free = ClientInternals.attachment(
+                        directory.client(), Budget.class, () -> new Budget(new Semaphore(EPHEMERALS_MAX)))
                 .free();
         if (free.tryAcquire(partitions)) {
             mode = CreateMode.EPHEMERAL;

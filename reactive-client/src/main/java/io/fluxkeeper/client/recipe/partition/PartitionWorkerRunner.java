@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.partition;
 
 import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.recipe.lock.Fence;
@@ -84,17 +85,20 @@ final class PartitionWorkerRunner {
     }
 
     void start() {
-        Disposable closeStep = client.beforeClose(Mono.create(done -> executor.execute(() -> beforeClose(done))));
+        Disposable closeStep = ClientInternals.shutdown(client)
+                .onClose(Mono.create(done -> executor.execute(() -> beforeClose(done))));
         left.asMono().subscribe(null, null, closeStep::dispose);
         // No partition may arrive while the application closes what the work needs.
-        Shutdown shutdown = client.recipeHost().shutdown();
+        Shutdown shutdown = ClientInternals.shutdown(client);
         following.add(shutdown.onStop(Mono.fromRunnable(() -> {
             if (!shutdown.isClosing()) {
                 executor.execute(this::drain);
             }
         })));
         following.add(client.sessionEvents()
-                .mergeWith(client.recipeHost().<SessionEvent>termination().onErrorComplete(ClientClosedException.class))
+                .mergeWith(ClientInternals.recipeHost(client)
+                        .<SessionEvent>termination()
+                        .onErrorComplete(ClientClosedException.class))
                 .subscribe(
                         event -> executor.execute(() -> onSessionEvent(event)),
                         failure -> executor.execute(() -> finish(failure)),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.RefusedException;
@@ -138,7 +139,7 @@ public final class Partitions {
         }
 
         // Each directory gets the ACL of a recipe's root, so a client with CREATE can also delete its children.
-        FluxkeeperClient recipe = client.forRecipe(workers);
+        FluxkeeperClient recipe = ClientInternals.forRecipe(client, workers);
         return RetryPolicy.acrossSessions(
                         recipe, this, (session, id) -> prepare(session).retryWhen(QuotaWait.of(this)))
                 .thenMany(Flux.create(sink -> {

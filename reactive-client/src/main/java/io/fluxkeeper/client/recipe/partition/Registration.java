@@ -227,7 +227,7 @@ final class Registration {
         }
         writing = true;
         following.add(session.raw()
-                .set(path.value(), wanted.data(), version)
+                .set(path.value(), wanted.data(), version, false)
                 .retryWhen(QuotaWait.of("updating the worker " + path))
                 .subscribe(done -> executor.execute(() -> written(wanted, done.stat())), this::writeFailed));
     }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.queue;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.recipe.DoNotRetryException;
@@ -180,7 +181,7 @@ public final class SharedQueue<T> {
     }
 
     private DeadLetters lettersOf(FluxkeeperClient client) {
-        return new DeadLetters(client.forRecipe(layout.path()), layout);
+        return new DeadLetters(ClientInternals.forRecipe(client, layout.path()), layout);
     }
 
     /** Counts the elements, including those that are delayed or being consumed. */
@@ -250,7 +251,8 @@ public final class SharedQueue<T> {
         }
         FailingJobs failing = new FailingJobs();
         return Flux.deferContextual(context -> {
-            QueueConsumer consumer = new QueueConsumer(client.forRecipe(layout.path()), spec, rules, failing);
+            QueueConsumer consumer =
+                    new QueueConsumer(ClientInternals.forRecipe(client, layout.path()), spec, rules, failing);
             consumer.drainWhen(drain);
             Flux<R> results = consumer.run(claim -> {
                 AtomicReference<@Nullable Delivery<T>> parsed = new AtomicReference<>();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.call.EnsembleFeatures;
 import io.fluxkeeper.client.support.FeatureSupport;
@@ -20,7 +21,7 @@ public final class Fallback {
 
     /** What the client has learned about its ensemble. */
     public static EnsembleFeatures features(FluxkeeperClient client) {
-        return client.attachment(EnsembleFeatures.class, EnsembleFeatures::new);
+        return ClientInternals.attachment(client, EnsembleFeatures.class, EnsembleFeatures::new);
     }
 
     /** Whether the ensemble has recently rejected an operation as unknown. */

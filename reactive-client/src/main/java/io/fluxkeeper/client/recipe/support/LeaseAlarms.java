@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.core.SessionId;
 import java.time.Duration;
@@ -22,8 +23,8 @@ final class LeaseAlarms {
 
     /** Completes when the lease has run out or its session has ended. */
     static Mono<Void> awaitExpiry(LeaseTimer lease) {
-        return Mono.create(sink ->
-                lease.client().attachment(LeaseAlarms.class, LeaseAlarms::new).add(lease, sink));
+        return Mono.create(sink -> ClientInternals.attachment(lease.client(), LeaseAlarms.class, LeaseAlarms::new)
+                .add(lease, sink));
     }
 
     private void add(LeaseTimer lease, MonoSink<Void> sink) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
@@ -63,7 +64,7 @@ public final class RecipeMeters {
     private RecipeMeters() {}
 
     public static RecipeMeters of(FluxkeeperClient client) {
-        return client.attachment(RecipeMeters.class, RecipeMeters::new);
+        return ClientInternals.attachment(client, RecipeMeters.class, RecipeMeters::new);
     }
 
     public void add(Recorder recorder) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.SessionEvent;
@@ -62,7 +63,7 @@ public final class RetryPolicy {
                     .retryWhen(Retry.max(EXPIRIES_MAX - 1)
                             .filter(SessionExpiredException.class::isInstance)
                             .onRetryExhaustedThrow((spec, last) -> last.failure()))
-                    .switchIfEmpty(client.recipeHost().termination())
+                    .switchIfEmpty(ClientInternals.recipeHost(client).termination())
                     .flatMap(Mono::justOrEmpty);
         });
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.support.RecipeChannel;
@@ -33,7 +34,7 @@ public final class ServiceStream {
     public ServiceStream(LeaseTimer lease, Owner owner) {
         this.session = lease.client();
         this.owner = owner;
-        this.channel = session.recipeHost().newChannel(lease.session(), owner);
+        this.channel = ClientInternals.recipeHost(session).newChannel(lease.session(), owner);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.support;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.support.FatalErrors;
 import io.fluxkeeper.client.support.Shutdown;
 import java.time.Duration;
@@ -135,7 +136,7 @@ public final class WorkScope {
     }
 
     private void stopAtShutdown(ScopedWork<?> work, AtShutdown atShutdown) {
-        Shutdown shutdown = lease.client().recipeHost().shutdown();
+        Shutdown shutdown = ClientInternals.shutdown(lease.client());
         whenStopped(shutdown.onStop(Mono.defer(() -> {
             if (atShutdown == AtShutdown.CANCEL_AND_FAIL && !shutdown.isClosing()) {
                 work.fail(Shutdown.stopped());

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.task;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.OutcomeUnknownException;
@@ -157,7 +158,7 @@ final class PageRunner {
 
     /** A shutdown makes healthy tasks fail, so such a failure does not count, and the page waits for its next worker. */
     private Mono<Outcome> fail(int task, PageState state, int version, Throwable why) {
-        return run.client().recipeHost().shutdown().hasBegun()
+        return ClientInternals.shutdown(run.client()).hasBegun()
                 ? page.leaving().then(Mono.empty())
                 : Mono.defer(() -> countFailure(task, state, version, why));
     }

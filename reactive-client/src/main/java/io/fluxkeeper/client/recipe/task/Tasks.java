@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.task;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
@@ -167,7 +168,7 @@ public final class Tasks<I, R> {
                     timeLimitMillis);
             return names(client, layout.run().value())
                     .flatMap(existing -> prepare(client, existing))
-                    .then(store(client.forRecipe(layout.run()), plan, tasks));
+                    .then(store(ClientInternals.forRecipe(client, layout.run()), plan, tasks));
         });
     }
 
@@ -240,7 +241,7 @@ public final class Tasks<I, R> {
             }
             TaskWorker<I, R> running =
                     new TaskWorker<>(worker, new TypedCodec<>(client.codec(), inputs), resultCodec(client), work);
-            Flux<Boolean> ended = Run.follow(client.forRecipe(layout.run()), layout)
+            Flux<Boolean> ended = Run.follow(ClientInternals.forRecipe(client, layout.run()), layout)
                     .switchMap(found -> running.isDraining()
                             ? Mono.just(true)
                             : found.map(run ->
@@ -311,8 +312,12 @@ public final class Tasks<I, R> {
                 .get(layout.plan())
                 .flatMap(plan -> client.at(layout.over())
                         .exists()
-                        .mapNotNull(over ->
-                                Run.of(client.forRecipe(layout.run()), layout, plan.data(), plan.stat(), over)));
+                        .mapNotNull(over -> Run.of(
+                                ClientInternals.forRecipe(client, layout.run()),
+                                layout,
+                                plan.data(),
+                                plan.stat(),
+                                over)));
     }
 
     /** Subscribes to {@code then} while the run exists, and anew whenever the run changes its phase. */

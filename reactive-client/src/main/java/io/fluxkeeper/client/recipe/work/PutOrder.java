@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
@@ -20,7 +21,7 @@ final class PutOrder {
     private PutOrder() {}
 
     static Ticket next(FluxkeeperClient client) {
-        PutOrder order = client.attachment(PutOrder.class, PutOrder::new);
+        PutOrder order = ClientInternals.attachment(client, PutOrder.class, PutOrder::new);
         Ticket ticket = order.new Ticket();
         order.executor.execute(() -> order.open.add(ticket));
         return ticket;

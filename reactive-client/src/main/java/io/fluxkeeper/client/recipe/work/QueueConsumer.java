@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.work;
 
 import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.QuotaWait;
 import io.fluxkeeper.client.recipe.support.RecipeMeters;
@@ -91,7 +92,7 @@ public final class QueueConsumer {
         this.spec = spec;
         this.rules = rules;
         this.slots = new Slots(spec.concurrency());
-        this.shutdown = client.recipeHost().shutdown();
+        this.shutdown = ClientInternals.shutdown(client);
         this.crashes = new CrashGuard(client, spec, rules);
         this.failures = new JobFailures(client, spec.recipe(), rules);
     }

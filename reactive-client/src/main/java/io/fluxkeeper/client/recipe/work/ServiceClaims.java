@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.OwnZnodes;
@@ -74,7 +75,7 @@ final class ServiceClaims extends ClaimSource implements ServiceStream.Owner {
             sink.complete();
             return;
         }
-        Throwable relative = session.relativeError(failure);
+        Throwable relative = ClientInternals.relativeError(session, failure);
         if (relative instanceof NoNodeException gone) {
             // Either one claim was deleted, or the whole queue was deleted or restored from a backup.
             String claims = spec.queue().claims() + "/";

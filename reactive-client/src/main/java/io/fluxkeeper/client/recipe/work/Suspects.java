@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,7 +26,7 @@ final class Suspects {
     private Suspects() {}
 
     static Suspects of(FluxkeeperClient client) {
-        return client.attachment(Suspects.class, Suspects::new);
+        return ClientInternals.attachment(client, Suspects.class, Suspects::new);
     }
 
     /** Completes when the job may start. It then counts as running until {@link #end}, the end of its claim or {@link #TURN_MAX}. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.work;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.support.Fallback;
@@ -37,7 +38,7 @@ public final class WorkQueue {
                 ticket -> Fallback.choose(
                         client,
                         operation,
-                        () -> AssembledQueue.enqueue(client.forRecipe(put.path()), put, ticket, full)),
+                        () -> AssembledQueue.enqueue(ClientInternals.forRecipe(client, put.path()), put, ticket, full)),
                 PutOrder.Ticket::close);
     }
 

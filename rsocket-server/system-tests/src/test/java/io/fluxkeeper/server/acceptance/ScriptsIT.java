@@ -142,9 +142,11 @@ class ScriptsIT extends ShellScripts {
     void exportSaysWhatItLeavesOut() throws Exception {
         put("/app/secret", "x");
         put("/app/shared", "y");
-        client.raw().setAcl("/app/secret", AclFormat.parse("sasl:anna:cdrwa")).block(DEADLINE);
         client.raw()
-                .setAcl("/app/shared", AclFormat.parse("world:anyone:r,digest:anna:aGFzaA==:cdrwa"))
+                .setAcl("/app/secret", AclFormat.parse("sasl:anna:cdrwa"), -1)
+                .block(DEADLINE);
+        client.raw()
+                .setAcl("/app/shared", AclFormat.parse("world:anyone:r,digest:anna:aGFzaA==:cdrwa"), -1)
                 .block(DEADLINE);
         Result partial = script("fluxkeeper export --acl / > partial");
         assertThat(partial.code()).isZero();

@@ -739,7 +739,7 @@ class ConsoleIT {
 
     @Test
     void treeSupportsKeyboardNavigation() throws Exception {
-        client.raw().createWithParents("/!keys/below", null).block(SOON);
+        client.raw().create(CreateSpec.of("/!keys/below").withParents()).block(SOON);
         browser.awaitText("#tree", "!keys");
         browser.click("#tree > li > button:not([aria-expanded])");
         browser.press(DOWN + RIGHT);
@@ -761,7 +761,7 @@ class ConsoleIT {
         String longPath = "/jobs/a-name-that-is-much-longer-than-a-phone-is-wide_" + "x".repeat(40);
         for (String path :
                 List.of("/config/features", "/config/limits", "/services/billing", "/services/mail", longPath)) {
-            app.raw().createWithParents(path, null).block(SOON);
+            app.raw().create(CreateSpec.of(path).withParents()).block(SOON);
         }
         app.raw()
                 .set(
@@ -851,7 +851,7 @@ class ConsoleIT {
     @Test
     void linkOpensItsZnodeAfterSignIn() throws Exception {
         String path = "/linked/50% #1?/ü";
-        client.raw().createWithParents(path, null).block(SOON);
+        client.raw().create(CreateSpec.of(path).withParents()).block(SOON);
         browser.awaitText("#tree", "linked");
         browser.type("#search-text", "#1?/Ü" + ENTER);
         browser.awaitText("#found", path);
@@ -961,7 +961,7 @@ class ConsoleIT {
     }
 
     private static void createChildren(String parent, int count) {
-        client.raw().createWithParents(parent, null).block(SOON);
+        client.raw().create(CreateSpec.of(parent).withParents()).block(SOON);
         for (int first = 0; first < count; first += 1_000) {
             MultiBuilder batch = client.multi();
             for (int i = first; i < Math.min(count, first + 1_000); i++) {
@@ -1349,7 +1349,7 @@ class ConsoleIT {
     void folderThatWasDeletedZnodeByZnodeComesBackWholeWithItsAcls() throws Exception {
         createChildren("/lost/config", 33);
         client.raw()
-                .setAcl("/lost/config/item-7", AclFormat.parse("user:anna:cdrwa"))
+                .setAcl("/lost/config/item-7", AclFormat.parse("user:anna:cdrwa"), -1)
                 .block(SOON);
         choose("/lost");
         for (int i = 0; i < 33; i++) {
@@ -1390,7 +1390,9 @@ class ConsoleIT {
         String good =
                 client.raw().get("/site/limits").block(SOON).stat().mzxid().toString();
         set("/site/limits", "new");
-        client.raw().setAcl("/site/limits", AclFormat.parse("world:anyone:r")).block(SOON);
+        client.raw()
+                .setAcl("/site/limits", AclFormat.parse("world:anyone:r"), -1)
+                .block(SOON);
         client.raw().delete(markup).block(SOON);
         choose("/site");
         browser.click("#to-past");
@@ -1643,9 +1645,7 @@ class ConsoleIT {
     @Test
     void lineBreakInAnAclDoesNotStartANewEntry() throws Exception {
         Acl forged = new Acl(Acl.READ, new Identity("sasl", "x\nworld:anyone"));
-        client.raw()
-                .create("/forged", null, CreateMode.PERSISTENT, List.of(forged))
-                .block(SOON);
+        client.raw().create(CreateSpec.of("/forged").acl(List.of(forged))).block(SOON);
         choose("/forged");
         tab("access");
         browser.awaitText("#acl-summary", "sasl:x\\u000aworld:anyone:r");

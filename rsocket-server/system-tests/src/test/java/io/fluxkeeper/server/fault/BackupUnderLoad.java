@@ -10,6 +10,7 @@ import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OtherHistoryException;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.ZnodeCache;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.process.ChildProcess;
@@ -213,7 +214,7 @@ class BackupUnderLoad {
 
         OldClient(FluxkeeperClient client) {
             this.client = client;
-            watchEnd = client.watch(SETTING).then().toFuture();
+            watchEnd = client.watch(WatchSpec.znode(SETTING)).then().toFuture();
             cache = client.cache(ObserveSpec.znode(SETTING).includingData())
                     .ready()
                     .block(PATIENCE);

@@ -59,7 +59,10 @@ class DeposedLeaderIT {
 
             assertThatThrownBy(() -> write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                     .hasCauseInstanceOf(OutcomeUnknownException.class);
-            assertThat(writer.raw().exists("/x", Freshness.linearizable()).blockOptional(PATIENCE))
+            assertThat(writer.raw()
+                            .existence("/x", Freshness.linearizable())
+                            .mapNotNull(ServerReply.Existence::stat)
+                            .blockOptional(PATIENCE))
                     .as("the deposed leader serves its successor's history")
                     .isEmpty();
             writer.close().block(PATIENCE);

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
@@ -139,11 +140,8 @@ final class FloodedPeer implements AutoCloseable {
         createChildren(LONG_NAME, 1, 4_000);
         List<Acl> acl = new ArrayList<>(List.of(Acl.OPEN));
         IntStream.range(0, 70).forEach(i -> acl.add(new Acl(Acl.READ, new Identity("ip", "127.9.0." + i))));
-        bystander.raw().create(LONG_ACL, null, CreateMode.PERSISTENT, acl).block(PATIENCE);
-        bystander
-                .raw()
-                .create(CLOSED, null, CreateMode.PERSISTENT, acl.subList(1, 2))
-                .block(PATIENCE);
+        bystander.raw().create(CreateSpec.of(LONG_ACL).acl(acl)).block(PATIENCE);
+        bystander.raw().create(CreateSpec.of(CLOSED).acl(acl.subList(1, 2))).block(PATIENCE);
         heldThroughout = DistributedLock.of(LockSpec.exclusive("/bystander/held"))
                 .acquire(bystander)
                 .block(PATIENCE);

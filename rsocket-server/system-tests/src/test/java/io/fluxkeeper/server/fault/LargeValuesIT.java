@@ -215,7 +215,7 @@ class LargeValuesIT {
             FluxkeeperClient reader = readers.get(i % readers.size());
             int version = ++versions[written];
             return client.raw()
-                    .set("/v" + written, value(written, version, VALUE_BYTES), version - 1)
+                    .set("/v" + written, value(written, version, VALUE_BYTES), version - 1, false)
                     .then(check(reader, elsewhere, versions[elsewhere], Freshness.linearizable())
                             .retryWhen(Retry.max(READ_RETRIES_MAX).filter(NotFreshEnoughException.class::isInstance)))
                     .then(check(client, read, versions[read]));

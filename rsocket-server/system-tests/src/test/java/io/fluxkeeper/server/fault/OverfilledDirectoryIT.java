@@ -208,7 +208,7 @@ class OverfilledDirectoryIT {
 
         FluxkeeperClient operator = operator();
         operator.raw()
-                .setAcl("/team", List.of(new Acl(Acl.READ, Identity.ANYONE)))
+                .setAcl("/team", List.of(new Acl(Acl.READ, Identity.ANYONE)), -1)
                 .block(PATIENCE);
         operator.raw()
                 .deleteSubtree("/team", false)

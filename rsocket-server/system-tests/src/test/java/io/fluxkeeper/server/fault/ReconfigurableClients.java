@@ -68,7 +68,7 @@ final class ReconfigurableClients {
         @Override
         int write(int version) {
             return Flux.range(version, UNDER_WAY)
-                    .flatMapSequential(from -> client.raw().set(path, bytes(from + 1), from), UNDER_WAY)
+                    .flatMapSequential(from -> client.raw().set(path, bytes(from + 1), from, false), UNDER_WAY)
                     .map(ServerReply.DataSet::stat)
                     .blockLast(PATIENCE)
                     .version();

@@ -97,7 +97,7 @@ final class RecordedClient implements AutoCloseable {
         if (kind < 4) {
             int version = Operation.ANY_VERSION;
             write(
-                    service.raw().set(path, value, version),
+                    service.raw().set(path, value, version, false),
                     stamp -> new ClientRequest.SetData(znode, value, version, stamp));
         } else if (kind < 5) {
             write(

@@ -61,7 +61,7 @@ final class Writer {
     private void write() {
         int version = next++;
         underWay.incrementAndGet();
-        client.raw().set(path, bytes(version + 1), version).subscribe(this::answered, this::failed);
+        client.raw().set(path, bytes(version + 1), version, false).subscribe(this::answered, this::failed);
     }
 
     private synchronized void answered(ServerReply.DataSet reply) {

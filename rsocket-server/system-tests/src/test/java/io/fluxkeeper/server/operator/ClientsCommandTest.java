@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
@@ -110,7 +111,7 @@ class ClientsCommandTest {
     void bothKindsOfClientsAreShownWithoutTheirSecrets() throws Exception {
         FluxkeeperClient client = client();
         client.raw().create("/mine", null, CreateMode.EPHEMERAL).block(SOON);
-        client.watch("/mine").subscribe();
+        client.watch(WatchSpec.znode("/mine")).subscribe();
         client.raw().sync().block(SOON);
         String session =
                 client.raw().exists("/mine").block(SOON).ephemeralOwner().toString();

@@ -3,9 +3,11 @@ package io.fluxkeeper.server.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -121,9 +123,7 @@ class CopyCommandTest {
         FluxkeeperClient client = HERE.client();
         List<Acl> local = List.of(new Acl(Acl.ALL, new Identity("ip", "127.0.0.1")));
         client.raw().create("/guarded", null).block(SOON);
-        client.raw()
-                .create("/guarded/child", null, CreateMode.PERSISTENT, local)
-                .block(SOON);
+        client.raw().create(CreateSpec.of("/guarded/child").acl(local)).block(SOON);
 
         Run run = here.run("cp", "-R", "--replace", "--acl", "/guarded", "/guarded-copy");
 
@@ -206,7 +206,7 @@ class CopyCommandTest {
         FluxkeeperClient other = THERE.client();
         CompletableFuture<Run> copy = CompletableFuture.supplyAsync(() ->
                 here.run("cp", "-R", "--to", THERE.ensemble().addresses().get(0).toString(), "/large", "/half"));
-        other.watch("/half")
+        other.watch(WatchSpec.znode("/half"))
                 .next()
                 .flatMap(any -> other.raw().create("/half/null", new byte[] {1}))
                 .block(SOON);
@@ -248,7 +248,7 @@ class CopyCommandTest {
         FluxkeeperClient client = HERE.client();
         List<Acl> readable = List.of(
                 new Acl(Acl.ALL, new Identity("ip", "127.0.0.1")), new Acl(Acl.READ, new Identity("world", "anyone")));
-        client.raw().create("/shared", null, CreateMode.PERSISTENT, readable).block(SOON);
+        client.raw().create(CreateSpec.of("/shared").acl(readable)).block(SOON);
         client.raw().create("/shared/open", null).block(SOON);
 
         assertThat(here.run("cp", "-R", "/shared", "/opened").code()).isZero();
@@ -258,11 +258,7 @@ class CopyCommandTest {
         assertThat(client.raw().acl("/same").block(SOON).acl()).isEqualTo(readable);
         assertThat(client.raw().acl("/same/open").block(SOON).acl()).isNull();
         client.raw()
-                .create(
-                        "/shared/secret",
-                        null,
-                        CreateMode.PERSISTENT,
-                        List.of(new Acl(Acl.ALL, new Identity("ip", "10.1.1.1"))))
+                .create(CreateSpec.of("/shared/secret").acl(List.of(new Acl(Acl.ALL, new Identity("ip", "10.1.1.1")))))
                 .block(SOON);
         assertThat(here.run("cp", "-R", "/shared", "/lacks"))
                 .isEqualTo(new Run(

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
@@ -90,11 +91,9 @@ class CountCommandTest {
         FluxkeeperClient client = FLUXKEEPER.client();
         client.raw().create("/shut", null).block(SOON);
         client.raw()
-                .create(
-                        "/shut/in",
-                        new byte[5],
-                        CreateMode.PERSISTENT,
-                        List.of(new Acl(Acl.ALL, new Identity("ip", "10.0.0.1"))))
+                .create(CreateSpec.of("/shut/in")
+                        .data(new byte[5])
+                        .acl(List.of(new Acl(Acl.ALL, new Identity("ip", "10.0.0.1")))))
                 .block(SOON);
         assertThat(commands.run("count", "/shut"))
                 .isEqualTo(

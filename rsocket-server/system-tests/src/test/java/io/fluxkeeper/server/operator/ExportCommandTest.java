@@ -2,6 +2,7 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import java.nio.charset.StandardCharsets;
@@ -125,7 +126,9 @@ class ExportCommandTest {
                 FluxkeeperClient.builder().addresses(shell.address()).connect().block(SOON);
         Flux.range(1_000, 1_000)
                 .flatMap(i -> client.raw()
-                        .createWithParents("/busy/" + i, "x".repeat(1_000).getBytes(StandardCharsets.UTF_8)))
+                        .create(CreateSpec.of("/busy/" + i)
+                                .data("x".repeat(1_000).getBytes(StandardCharsets.UTF_8))
+                                .withParents()))
                 .blockLast(SOON);
         Disposable writes = Flux.range(0, 100_000)
                 .map(i -> i.toString().getBytes(StandardCharsets.UTF_8))

@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.znode.Acl;
@@ -176,7 +178,8 @@ class TopCommandTest {
     @Order(3)
     void watchesCountAsReadsOfTheirPath() throws Exception {
         FluxkeeperClient watcher = client(1, "watcher");
-        Flux.range(0, 20).subscribe(i -> watcher.watch("/watched").subscribe(event -> {}, ended -> {}));
+        Flux.range(0, 20)
+                .subscribe(i -> watcher.watch(WatchSpec.znode("/watched")).subscribe(event -> {}, ended -> {}));
 
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(top("path", "--sort", "reads"))
@@ -262,7 +265,7 @@ class TopCommandTest {
     void onlyOperatorsSeePathsOnceAZnodeHasAnAcl() throws Exception {
         FluxkeeperClient owner = client(1, "owner");
         List<Acl> closed = List.of(new Acl(Acl.ALL, new Identity("auth", "")));
-        owner.raw().create("/vault", null, CreateMode.PERSISTENT, closed).block(SOON);
+        owner.raw().create(CreateSpec.of("/vault").acl(closed)).block(SOON);
         owner.raw().create("/vault/merger", new byte[100_000]).block(SOON);
         owner.close().block(SOON);
 

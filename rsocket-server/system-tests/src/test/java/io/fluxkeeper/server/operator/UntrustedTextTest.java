@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.core.znode.Acl;
-import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.operator.CommandLines.Run;
@@ -50,8 +50,10 @@ class UntrustedTextTest {
                 .authenticate("digest", HOSTILE + ":secret")
                 .connect()
                 .block(SOON);
-        client.raw().createWithParents(PATH, DATA.getBytes(UTF_8)).block(SOON);
-        client.raw().create("/acl", null, CreateMode.PERSISTENT, ACL).block(SOON);
+        client.raw()
+                .create(CreateSpec.of(PATH).data(DATA.getBytes(UTF_8)).withParents())
+                .block(SOON);
+        client.raw().create(CreateSpec.of("/acl").acl(ACL)).block(SOON);
         DistributedLock.of(LockSpec.exclusive("/lock").heldBy("eve" + OVERRIDE))
                 .acquire(client)
                 .block(SOON);

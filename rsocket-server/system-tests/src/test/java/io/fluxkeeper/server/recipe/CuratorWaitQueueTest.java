@@ -8,8 +8,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,28 +124,6 @@ class CuratorWaitQueueTest {
                     .isEqualTo("writer");
             assertThat(holders).isEmpty();
             lock.readLock().release();
-            await().atMost(SOON).until(() -> !holders.isEmpty());
-        }
-    }
-
-    /** Clients of 5cbbbc4 sort by the name's suffix, and acquire the lock if their own node comes first. */
-    @Test
-    void olderAndCurrentClientsRespectEachOthersQueuePosition() throws Exception {
-        String start = "/earlier/in"
-                + Long.toHexString(
-                        client.raw().create("/earlier", null).block(SOON).zxid().value());
-        Mono<ZnodePath> entering = client.raw()
-                .create(start + "-sole-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL)
-                .map(created -> created.path());
-        ZnodePath holder = entering.block(SOON);
-        ZnodePath impatient = entering.block(SOON);
-        try (var waiting = ours("ours", LockSpec.exclusive("/earlier"))) {
-            awaitZnodes("/earlier", 3);
-            client.raw().delete(impatient.value()).block(SOON);
-            awaitZnodes("/earlier", 2);
-            assertThat(holders).isEmpty();
-            assertThat(scene.children("/earlier").get(0)).endsWith("-sole-lock-0000000002");
-            client.raw().delete(holder.value()).block(SOON);
             await().atMost(SOON).until(() -> !holders.isEmpty());
         }
     }

@@ -11,10 +11,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Election;
-import io.fluxkeeper.client.recipe.leader.Elections;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.lock.Contender;
-import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.util.Comparator;
@@ -38,7 +36,6 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 @Timeout(120)
-@SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 @Tag("slow")
 class ElectionsTest {
     private static SinglePeerEnsemble scene;
@@ -57,8 +54,9 @@ class ElectionsTest {
     private final Map<String, Term> terms = new ConcurrentHashMap<>();
 
     private Disposable lead(FluxkeeperClient client, String name) {
-        Disposable candidate = Elections.of(client)
-                .lead(LockSpec.exclusive("/office").heldBy(name), term -> {
+        Disposable candidate = Election.of("/office")
+                .candidate(name)
+                .lead(client, term -> {
                     terms.put(name, term);
                     return Flux.never()
                             .doOnSubscribe(begins -> log.add(name + " leads"))
@@ -70,7 +68,7 @@ class ElectionsTest {
     }
 
     private static List<String> names(FluxkeeperClient client) {
-        return Elections.of(client).candidates("/office").blockFirst(SOON).stream()
+        return Election.of("/office").candidates(client).blockFirst(SOON).stream()
                 .map(Contender::name)
                 .toList();
     }
@@ -79,7 +77,7 @@ class ElectionsTest {
     void candidatesLeadInArrivalOrder() {
         FluxkeeperClient client = scene.lastingClient();
         List<Optional<Contender>> leaders = new CopyOnWriteArrayList<>();
-        Disposable watching = Elections.of(client).leader("/office").subscribe(leaders::add);
+        Disposable watching = Election.of("/office").leader(client).subscribe(leaders::add);
         Disposable a = lead(client, "a");
         FluxkeeperClient other = scene.lastingClient();
         lead(other, "b");
@@ -122,10 +120,10 @@ class ElectionsTest {
         Disposable a = lead(client, "a");
         await().atMost(SOON).until(() -> log.contains("a leads"));
         Disposable b = lead(scene.lastingClient(), "b");
-        String first = client.children("/office").block(SOON).names().stream()
+        String first = client.raw().children("/office").block(SOON).names().stream()
                 .min(Comparator.comparing(name -> name.substring(name.lastIndexOf('-'))))
                 .orElseThrow();
-        client.delete("/office/" + first).block(SOON);
+        client.raw().delete("/office/" + first).block(SOON);
         await().atMost(SOON).until(() -> log.contains("a stops") && log.contains("b leads"));
         await().atMost(SOON).until(() -> names(client).equals(List.of("b", "a")));
         a.dispose();
@@ -174,9 +172,9 @@ class ElectionsTest {
         CountDownLatch begun = new CountDownLatch(1);
         AtomicBoolean end = new AtomicBoolean();
         AtomicLong rounds = new AtomicLong();
-        Disposable blocking = Elections.of(scene.lastingClient())
+        Disposable blocking = Election.of("/blocked")
                 .lead(
-                        "/blocked",
+                        scene.lastingClient(),
                         term -> Mono.fromRunnable(() -> {
                             begun.countDown();
                             while (!end.get()) {
@@ -201,9 +199,9 @@ class ElectionsTest {
     void leaderTaskOnItsOwnThreadIsInterrupted() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch interrupted = new CountDownLatch(1);
-        Disposable candidate = Elections.of(scene.lastingClient())
+        Disposable candidate = Election.of("/own-thread")
                 .lead(
-                        "/own-thread",
+                        scene.lastingClient(),
                         term -> Mono.fromRunnable(() -> {
                                     begun.countDown();
                                     try {
@@ -221,14 +219,14 @@ class ElectionsTest {
 
     @Test
     void finishedLeaderTaskReleasesLeadership() {
-        Elections elections = Elections.of(scene.lastingClient());
-        assertThat(elections
-                        .lead("/short", term -> Flux.just(1, 2))
+        FluxkeeperClient client = scene.lastingClient();
+        assertThat(Election.of("/short")
+                        .lead(client, term -> Flux.just(1, 2))
                         .collectList()
                         .block(SOON))
                 .containsExactly(1, 2);
-        assertThatThrownBy(() -> elections
-                        .lead("/short", term -> Mono.error(new IllegalStateException("broken")))
+        assertThatThrownBy(() -> Election.of("/short")
+                        .lead(client, term -> Mono.error(new IllegalStateException("broken")))
                         .blockLast(SOON))
                 .hasMessage("broken");
         scene.expectNothingLeftAt("/short");

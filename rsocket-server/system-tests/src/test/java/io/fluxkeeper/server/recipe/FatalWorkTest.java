@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.server.SinglePeerEnsemble;
@@ -110,7 +111,7 @@ class FatalWorkTest {
         for (Mono<?> call : List.of(
                 client.at("/").get(),
                 client.at("/a").put(1),
-                client.observe("/").next(),
+                client.observe(ObserveSpec.subtree("/").includingData()).next(),
                 Work.blocking(() -> 1),
                 DistributedLock.of("/inner").acquire(client))) {
             theWorkFailsAndItsLockIsReleased(call.then(task));

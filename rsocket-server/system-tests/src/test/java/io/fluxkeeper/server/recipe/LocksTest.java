@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.time.Duration;
@@ -28,17 +28,14 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @Timeout(120)
-@SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 class LocksTest {
     private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
-    private static Locks locks;
 
     @BeforeAll
     static void start() {
         scene = new SinglePeerEnsemble();
         client = scene.lastingClient();
-        locks = Locks.of(client);
     }
 
     @AfterAll
@@ -51,12 +48,14 @@ class LocksTest {
         AtomicInteger inside = new AtomicInteger();
         List<Integer> order = new CopyOnWriteArrayList<>();
         List<Long> numbers = new CopyOnWriteArrayList<>();
-        Lease first = locks.acquire(LockSpec.exclusive("/order/a")).block(SOON);
+        Lease first = DistributedLock.of(LockSpec.exclusive("/order/a"))
+                .acquire(client)
+                .block(SOON);
         List<Mono<Integer>> calls = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             int call = i;
-            Mono<Integer> mono = Locks.of(scene.lastingClient())
-                    .usingLock("/order/a", fence -> {
+            Mono<Integer> mono = DistributedLock.of("/order/a")
+                    .using(scene.lastingClient(), fence -> {
                         numbers.add(fence.number());
                         order.add(call);
                         return Mono.just(inside.incrementAndGet())
@@ -83,17 +82,20 @@ class LocksTest {
     @Test
     void readersShareTheLockAndDoNotOvertakeAWaitingWriter() {
         LockSpec shared = LockSpec.shared("/shared");
-        Lease one = locks.acquire(shared).block(SOON);
-        Lease two = locks.acquire(shared).block(SOON);
+        Lease one = DistributedLock.of(shared).acquire(client).block(SOON);
+        Lease two = DistributedLock.of(shared).acquire(client).block(SOON);
         List<String> order = new CopyOnWriteArrayList<>();
-        Disposable alone = locks.using(LockSpec.exclusive("/shared"), fence -> {
+        Disposable alone = DistributedLock.of(LockSpec.exclusive("/shared"))
+                .using(client, fence -> {
                     order.add("alone");
                     return Mono.empty();
                 })
                 .subscribe();
         await().atMost(SOON).until(() -> scene.children("/shared").size() == 3);
-        Mono<Lease> late =
-                locks.acquire(shared).doOnNext(lease -> order.add("late")).cache();
+        Mono<Lease> late = DistributedLock.of(shared)
+                .acquire(client)
+                .doOnNext(lease -> order.add("late"))
+                .cache();
         late.subscribe();
         await().atMost(SOON).until(() -> scene.children("/shared").size() == 4);
 
@@ -116,11 +118,12 @@ class LocksTest {
                 .flatMap(
                         i -> {
                             int permits = 1 + random.nextInt(3);
-                            return locks.using(LockSpec.permits("/permits", permits, 4), fence -> {
-                                most.accumulateAndGet(taken.addAndGet(permits), Math::max);
-                                return Mono.delay(Duration.ofMillis(random.nextInt(5)))
-                                        .doOnNext(done -> taken.addAndGet(-permits));
-                            });
+                            return DistributedLock.of(LockSpec.permits("/permits", permits, 4))
+                                    .using(client, fence -> {
+                                        most.accumulateAndGet(taken.addAndGet(permits), Math::max);
+                                        return Mono.delay(Duration.ofMillis(random.nextInt(5)))
+                                                .doOnNext(done -> taken.addAndGet(-permits));
+                                    });
                         },
                         60)
                 .blockLast(SOON);
@@ -135,11 +138,10 @@ class LocksTest {
         String[] paths = {"/several/a", "/several/b", "/several/c"};
         Flux.range(0, 60)
                 .flatMap(
-                        i -> locks.using(
-                                LockSpec.exclusive(paths[i % 3])
+                        i -> DistributedLock.of(LockSpec.exclusive(paths[i % 3])
                                         .and(LockSpec.shared(paths[(i + 1) % 3]))
-                                        .and(LockSpec.permits("/several/permits", 2, 3)),
-                                fence -> Mono.fromRunnable(done::incrementAndGet)),
+                                        .and(LockSpec.permits("/several/permits", 2, 3)))
+                                .using(client, fence -> Mono.fromRunnable(done::incrementAndGet)),
                         60)
                 .blockLast(SOON);
 
@@ -151,12 +153,17 @@ class LocksTest {
     @Test
     void acquireHonorsItsTimeout() {
         LockSpec spec = LockSpec.exclusive("/patience");
-        Lease held = locks.acquire(spec.waitAtMost(Duration.ZERO)).block(SOON);
-        assertThatThrownBy(() -> locks.acquire(spec.waitAtMost(Duration.ZERO)).block(SOON))
+        Lease held = DistributedLock.of(spec.waitAtMost(Duration.ZERO))
+                .acquire(client)
+                .block(SOON);
+        assertThatThrownBy(() -> DistributedLock.of(spec.waitAtMost(Duration.ZERO))
+                        .acquire(client)
+                        .block(SOON))
                 .hasCauseInstanceOf(TimeoutException.class)
                 .hasMessageContaining("the lock on /patience is already held");
-        assertThatThrownBy(() ->
-                        locks.acquire(spec.waitAtMost(Duration.ofMillis(50))).block(SOON))
+        assertThatThrownBy(() -> DistributedLock.of(spec.waitAtMost(Duration.ofMillis(50)))
+                        .acquire(client)
+                        .block(SOON))
                 .hasCauseInstanceOf(TimeoutException.class)
                 .hasMessageContaining("was not released within 50 ms");
         await().atMost(SOON).until(() -> scene.children("/patience").size() == 1);
@@ -173,12 +180,13 @@ class LocksTest {
                 LockSpec.permits("/cancelled-permits", 2, 3),
                 LockSpec.exclusive("/cancelled").and(LockSpec.permits("/cancelled-permits", 1, 3)));
         for (int i = 0; i < 400; i++) {
-            Disposable call = locks.using(specs.get(i % specs.size()), fence -> Mono.delay(Duration.ofMillis(1)))
+            Disposable call = DistributedLock.of(specs.get(i % specs.size()))
+                    .using(client, fence -> Mono.delay(Duration.ofMillis(1)))
                     .subscribe();
             Mono.delay(Duration.ofNanos(random.nextInt(100_000_000))).subscribe(now -> call.dispose());
         }
         for (LockSpec spec : specs) {
-            locks.acquire(spec).block(SOON).release().block(SOON);
+            DistributedLock.of(spec).acquire(client).block(SOON).release().block(SOON);
         }
         scene.expectNothingLeftAt("/cancelled");
         scene.expectNothingLeftAt("/cancelled-permits");
@@ -186,27 +194,31 @@ class LocksTest {
 
     @Test
     void aWriteUnderALostLockIsRefused() {
-        client.create("/guarded", new byte[] {1}).block(SOON);
-        Lease stale = locks.acquire(LockSpec.exclusive("/guard")).block(SOON);
+        client.raw().create("/guarded", new byte[] {1}).block(SOON);
+        Lease stale =
+                DistributedLock.of(LockSpec.exclusive("/guard")).acquire(client).block(SOON);
         assertThat(stale.fence()
-                        .write(multi -> multi.set("/guarded", new byte[] {2}, 0))
+                        .run(multi -> multi.set("/guarded", new byte[] {2}, 0))
                         .block(SOON)
-                        .results())
-                .hasSize(1);
+                        .stat(0)
+                        .version())
+                .isOne();
         String place = scene.children("/guard").get(0);
-        client.delete("/guard/" + place).block(SOON);
-        client.delete("/guard").block(SOON);
-        Lease next = locks.acquire(LockSpec.exclusive("/guard")).block(SOON); // sequence numbers restart at 0
+        client.raw().delete("/guard/" + place).block(SOON);
+        client.raw().delete("/guard").block(SOON);
+        Lease next = DistributedLock.of(LockSpec.exclusive("/guard"))
+                .acquire(client)
+                .block(SOON); // sequence numbers restart at 0
 
         assertThat(scene.children("/guard").get(0)).endsWith("-0000000000").isNotEqualTo(place);
         assertThatThrownBy(() -> stale.fence()
-                        .write(multi -> multi.set("/guarded", new byte[] {3}, -1))
+                        .run(multi -> multi.set("/guarded", new byte[] {3}, -1))
                         .block(SOON))
                 .isInstanceOf(LeaseLostException.class)
                 .hasMessageContaining("/guard");
-        assertThat(client.get("/guarded").block(SOON).data()).containsExactly(2);
+        assertThat(client.raw().get("/guarded").block(SOON).data()).containsExactly(2);
         stale.release().block(SOON);
-        next.fence().write(multi -> multi.set("/guarded", new byte[] {4}, -1)).block(SOON);
+        next.fence().run(multi -> multi.set("/guarded", new byte[] {4}, -1)).block(SOON);
         next.release().block(SOON);
     }
 
@@ -220,9 +232,9 @@ class LocksTest {
                 .connect()
                 .block(SOON);
         List<Duration> leftWhenCancelled = new CopyOnWriteArrayList<>();
-        Mono<Void> work = Locks.of(cutOff)
-                .usingLock(
-                        "/cut-off",
+        Mono<Void> work = DistributedLock.of("/cut-off")
+                .using(
+                        cutOff,
                         fence -> Flux.never()
                                 .doOnSubscribe(held -> server.kill().subscribe())
                                 .doOnCancel(() -> leftWhenCancelled.add(cutOff.leaseLeft())))
@@ -237,14 +249,16 @@ class LocksTest {
 
     @Test
     void misuseFailsWithAClearMessage() {
-        assertThatThrownBy(
-                        () -> locks.usingLock("no-slash", fence -> Mono.empty()).blockLast(SOON))
+        assertThatThrownBy(() -> DistributedLock.of("no-slash")
+                        .using(client, fence -> Mono.empty())
+                        .blockLast(SOON))
                 .hasMessageContaining("no-slash");
         assertThatThrownBy(() -> LockSpec.exclusive("/a").and(LockSpec.shared("/a")))
                 .hasMessage("a multi-lock must not contain the same path twice: /a");
         assertThatThrownBy(() -> LockSpec.permits("/a", 3, 2))
                 .hasMessage("3 permits were requested, but the semaphore has only 2");
-        assertThatThrownBy(() -> locks.acquire(LockSpec.exclusive("/a").notice(Duration.ofSeconds(6)))
+        assertThatThrownBy(() -> DistributedLock.of(LockSpec.exclusive("/a").notice(Duration.ofSeconds(6)))
+                        .acquire(client)
                         .block(SOON))
                 .hasMessage(
                         "lock option 'notice' (the safety margin) must be at most half of the session timeout of 10000 ms, but is 6000 ms");
@@ -255,10 +269,11 @@ class LocksTest {
                 .block(SOON);
         FluxkeeperClient closed = scene.lastingClient();
         closed.close().block(SOON);
-        assertThatThrownBy(
-                        () -> Locks.of(closed).acquire(LockSpec.exclusive("/a")).block(SOON))
+        assertThatThrownBy(() -> DistributedLock.of(LockSpec.exclusive("/a"))
+                        .acquire(closed)
+                        .block(SOON))
                 .hasMessage("the client is closed");
-        assertThatThrownBy(() -> Locks.of(sessionless))
+        assertThatThrownBy(() -> DistributedLock.of("/a").acquire(sessionless).block(SOON))
                 .hasMessage("a lock needs a session, but this client was built withoutSession()");
         sessionless.close().block(SOON);
     }

@@ -12,12 +12,12 @@ import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.member.Choice;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Member;
 import io.fluxkeeper.client.recipe.member.Membership;
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
 import io.fluxkeeper.client.recipe.member.ServicePicker;
-import io.fluxkeeper.client.recipe.member.Services;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,6 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 @Timeout(120)
-@SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 class MembersTest {
     private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
@@ -52,17 +51,18 @@ class MembersTest {
 
     @Test
     void membersJoinAndLeave() {
-        Groups groups = Groups.of(client);
         List<List<String>> seen = new CopyOnWriteArrayList<>();
-        Disposable watching = groups.members("/workers")
+        Disposable watching = Group.of("/workers")
+                .members(client)
                 .map(members -> members.stream().map(MembersTest::text).toList())
                 .subscribe(seen::add);
         await().atMost(SOON).until(() -> seen.size() == 1);
-        Membership a = groups.join("/workers", "a", "1".getBytes(UTF_8)).block(SOON);
+        Membership a =
+                Group.of("/workers").join(client, "a", "1".getBytes(UTF_8)).block(SOON);
         FluxkeeperClient other = scene.lastingClient();
-        Groups.of(other).join("/workers", "b", null).block(SOON);
+        Group.of("/workers").join(other, "b", null).block(SOON);
         a.update("2".getBytes(UTF_8)).block(SOON);
-        client.delete("/workers/a").block(SOON); // the member recreates its znode after this deletion
+        client.raw().delete("/workers/a").block(SOON); // the member recreates its znode after this deletion
         await().atMost(SOON).until(() -> seen.size() == 6);
         other.close().block(SOON);
         a.leave().block(SOON);
@@ -88,28 +88,28 @@ class MembersTest {
     @Test
     void joinWaitsWhileAnotherMemberHoldsTheName() {
         FluxkeeperClient earlier = scene.lastingClient();
-        Groups.of(earlier).join("/names", "a", "earlier".getBytes(UTF_8)).block(SOON);
+        Group.of("/names").join(earlier, "a", "earlier".getBytes(UTF_8)).block(SOON);
         Mono<Membership> later =
-                Groups.of(client).join("/names", "a", "later".getBytes(UTF_8)).cache();
+                Group.of("/names").join(client, "a", "later".getBytes(UTF_8)).cache();
         Disposable waiting = later.subscribe();
-        Mono<Membership> givenUp = Groups.of(client).join("/names", "a", null);
+        Mono<Membership> givenUp = Group.of("/names").join(client, "a", null);
         givenUp.subscribe().dispose();
-        assertThat(client.get("/names/a").block(SOON).data()).asString().isEqualTo("earlier");
+        assertThat(client.raw().get("/names/a").block(SOON).data()).asString().isEqualTo("earlier");
         assertThat(waiting.isDisposed()).isFalse();
         earlier.close().block(SOON);
         Membership membership = later.block(SOON);
-        assertThat(client.get("/names/a").block(SOON).data()).asString().isEqualTo("later");
+        assertThat(client.raw().get("/names/a").block(SOON).data()).asString().isEqualTo("later");
         membership.leave().block(SOON);
-        assertThat(client.exists("/names/a").block(SOON)).isNull();
+        assertThat(client.raw().exists("/names/a").block(SOON)).isNull();
     }
 
     @Test
     void joiningCanBeCancelledAtAnyMoment() {
         Random random = new Random(5);
-        client.create("/fickle", null).block(SOON);
+        client.raw().create("/fickle", null).block(SOON);
         for (int i = 0; i < 100; i++) {
-            Disposable joining = Groups.of(client)
-                    .join("/fickle", "m" + i, null)
+            Disposable joining = Group.of("/fickle")
+                    .join(client, "m" + i, null)
                     .subscribe(joined -> joined.leave().subscribe());
             Mono.delay(Duration.ofNanos(random.nextInt(60_000_000))).subscribe(now -> joining.dispose());
         }
@@ -120,11 +120,11 @@ class MembersTest {
     @Test
     void dataThatAreTooLargeAreRefusedAndTheMemberStays() {
         FluxkeeperClient owner = scene.lastingClient(Duration.ofSeconds(1));
-        Membership a = Groups.of(owner).join("/large", "a", "1".getBytes(UTF_8)).block(SOON);
+        Membership a = Group.of("/large").join(owner, "a", "1".getBytes(UTF_8)).block(SOON);
         assertThatThrownBy(() -> a.update(new byte[3_000_000]).block(SOON)).isInstanceOf(BadRequestException.class);
-        client.delete("/large/a").block(SOON);
-        await().atMost(SOON).until(() -> client.exists("/large/a").block(SOON) != null);
-        assertThat(client.get("/large/a").block(SOON).data()).asString().isEqualTo("1");
+        client.raw().delete("/large/a").block(SOON);
+        await().atMost(SOON).until(() -> client.raw().exists("/large/a").block(SOON) != null);
+        assertThat(client.raw().get("/large/a").block(SOON).data()).asString().isEqualTo("1");
         a.leave().block(SOON);
         a.over().block(SOON);
     }
@@ -132,7 +132,7 @@ class MembersTest {
     @Test
     void membershipFailsWhenItsClientIsClosed() {
         FluxkeeperClient owner = scene.lastingClient();
-        Membership a = Groups.of(owner).join("/told", "a", null).block(SOON);
+        Membership a = Group.of("/told").join(owner, "a", null).block(SOON);
         owner.close().block(SOON);
         assertThatThrownBy(() -> a.over().block(SOON)).isInstanceOf(ClientClosedException.class);
     }
@@ -144,43 +144,48 @@ class MembersTest {
 
     @Test
     void curatorReadsEveryInstanceOfAService() throws Exception {
-        Services services = Services.of(client, "/curators").payloadsOf(Details.class.getName());
+        ServiceDirectory services = ServiceDirectory.of("/curators").payloadsOf(Details.class.getName());
         JsonNode plain = new ObjectMapper().readTree("{\"zone\":\"a\"}");
-        services.register(new ServiceInstance("web", "plain", "10.0.0.1", 80, null, plain, true))
+        services.register(client, new ServiceInstance("web", "plain", "10.0.0.1", 80, null, plain, true))
                 .block(SOON);
-        services.register(ServiceInstance.of("web", "none", "10.0.0.2", 80)).block(SOON);
+        services.register(client, ServiceInstance.of("web", "none", "10.0.0.2", 80))
+                .block(SOON);
         JsonInstanceSerializer<Details> curator = new JsonInstanceSerializer<>(Details.class);
-        List<Member> members = Groups.of(client).members("/curators/web").blockFirst(SOON);
+        List<Member> members = Group.of("/curators/web").members(client).blockFirst(SOON);
         assertThat(curator.deserialize(members.get(0).data()).getPayload()).isNull();
         assertThat(curator.deserialize(members.get(1).data()).getPayload().zone).isEqualTo("a");
-        assertThat(services.instances("web").blockFirst(SOON).get(1).payload().get("zone"))
+        assertThat(services.instances(client, "web")
+                        .blockFirst(SOON)
+                        .get(1)
+                        .payload()
+                        .get("zone"))
                 .isEqualTo(plain.get("zone"));
 
         JsonNode text = new ObjectMapper().readTree("[1]");
-        assertThatThrownBy(() -> services.register(new ServiceInstance("web", "wrong", "h", 80, null, text, true))
-                        .block(SOON))
+        assertThatThrownBy(
+                        () -> services.register(client, new ServiceInstance("web", "wrong", "h", 80, null, text, true))
+                                .block(SOON))
                 .hasMessageEndingWith(
                         "the payload of wrong must be null or an instance of " + Details.class.getName() + ", not [1]");
     }
 
     @Test
     void misuseFailsWithAClearMessage() {
-        assertThatThrownBy(() -> Groups.of(client).join("/a", "b/c", null).block(SOON))
+        assertThatThrownBy(() -> Group.of("/a").join(client, "b/c", null).block(SOON))
                 .hasMessageContaining("a member name must be a single path segment, not \"b/c\"");
-        assertThatThrownBy(() -> Groups.of(client).members("a").blockFirst(SOON))
-                .hasMessageContaining("a");
+        assertThatThrownBy(() -> Group.of("a").members(client).blockFirst(SOON)).hasMessageContaining("a");
     }
 
     @Test
     void callsAreSpreadOverInstances() {
-        Services services = Services.of(client, "/services");
-        ServicePicker turns = services.picker("web", Choice.ROUND_ROBIN);
+        ServiceDirectory services = ServiceDirectory.of("/services");
+        ServicePicker turns = services.picker(client, "web", Choice.ROUND_ROBIN);
         Mono<ServiceInstance> first = turns.pick().cache();
         Disposable waiting = first.subscribe();
-        client.sync().block(SOON);
+        client.raw().sync().block(SOON);
         assertThat(waiting.isDisposed()).isFalse();
         for (int i = 1; i <= 3; i++) {
-            services.register(ServiceInstance.of("web", "i" + i, "10.0.0." + i, 80))
+            services.register(client, ServiceInstance.of("web", "i" + i, "10.0.0." + i, 80))
                     .block(SOON);
         }
         assertThat(first.block(SOON).id()).isEqualTo("i1");
@@ -188,9 +193,11 @@ class MembersTest {
         String curators = "{\"name\":\"web\",\"id\":\"i4\",\"address\":\"10.0.0.4\",\"port\":80,\"sslPort\":null,"
                 + "\"payload\":{\"@class\":\"com.example.Details\",\"zone\":\"a\"},\"registrationTimeUTC\":1766300000000,"
                 + "\"serviceType\":\"DYNAMIC\",\"uriSpec\":null,\"enabled\":true}";
-        client.create("/services/web/i4", curators.getBytes(UTF_8)).block(SOON);
-        client.create("/services/web/other", "no instance".getBytes(UTF_8)).block(SOON);
-        List<ServiceInstance> instances = services.instances("web").blockFirst(SOON);
+        client.raw().create("/services/web/i4", curators.getBytes(UTF_8)).block(SOON);
+        client.raw()
+                .create("/services/web/other", "no instance".getBytes(UTF_8))
+                .block(SOON);
+        List<ServiceInstance> instances = services.instances(client, "web").blockFirst(SOON);
         assertThat(instances).extracting(ServiceInstance::id).containsExactly("i1", "i2", "i3", "i4");
         assertThat(instances.get(3).payload().get("zone").asText()).isEqualTo("a");
 
@@ -203,7 +210,7 @@ class MembersTest {
                         == 4);
         turns.dispose();
 
-        ServicePicker least = services.picker("web", Choice.LEAST_LOADED);
+        ServicePicker least = services.picker(client, "web", Choice.LEAST_LOADED);
         Sinks.Empty<Void> end = Sinks.empty();
         List<String> called = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 3; i++) {

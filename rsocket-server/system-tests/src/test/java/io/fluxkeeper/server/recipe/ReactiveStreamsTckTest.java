@@ -4,6 +4,7 @@ import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.Zxid;
@@ -48,7 +49,7 @@ class ReactiveStreamsTckTest {
     @TestFactory
     Stream<DynamicTest> observe() {
         fill("/observed");
-        return rules(source -> source.observe("/observed"));
+        return rules(source -> source.observe(ObserveSpec.subtree("/observed").includingData()));
     }
 
     /** Creates a znode with children, and returns the zxid before the first child. */

@@ -8,9 +8,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.cli.Cli;
@@ -49,7 +51,7 @@ class RootPathTest {
         await("the service has raised its semantics version")
                 .atMost(SOON)
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> whole.raw().createOrGet("/teams", null).block(SOON) != null);
+                .until(() -> whole.raw().create(CreateSpec.of("/teams").orGet()).block(SOON) != null);
     }
 
     @AfterAll
@@ -94,7 +96,6 @@ class RootPathTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void pathsInMultiAndMultiReadAreRelativeToTheRoot() {
         FluxkeeperClient client = below("/teams/multi");
         Zxid created = client.raw().create("/a", ONE).block(SOON).zxid();
@@ -105,9 +106,9 @@ class RootPathTest {
                         Condition.czxid("/a", created),
                         Condition.data("/a", ONE))
                 .then(multi -> multi.create("/b", null, CreateMode.PERSISTENT))
-                .commit()
+                .run()
                 .block(SOON);
-        assertThat(chosen.results()).extracting("path").containsExactly(ZnodePath.of("/b"));
+        assertThat(chosen.path(0)).isEqualTo(ZnodePath.of("/b"));
 
         var done = client.multi()
                 .create("/c", null, CreateMode.PERSISTENT)
@@ -116,10 +117,10 @@ class RootPathTest {
                 .setAcl("/c", null, 0)
                 .delete("/a", 0)
                 .deleteSubtree("/b", true)
-                .commit()
+                .run()
                 .block(SOON);
         ZnodePath c = ZnodePath.of("/c");
-        assertThat(done.results().get(0)).extracting("path").isEqualTo(c);
+        assertThat(done.path(0)).isEqualTo(c);
         assertThat(scene.children("/teams/multi")).containsExactly("c");
 
         List<ReadOperation> reads = List.of(
@@ -138,7 +139,7 @@ class RootPathTest {
         Zxid before = client.lastSeen();
         client.raw().create("/twice", null).block(SOON);
 
-        assertThat(client.observe("/")
+        assertThat(client.observe(ObserveSpec.subtree("/").includingData())
                         .ofType(TreeEvent.Present.class)
                         .take(2)
                         .map(event -> event.path().value())
@@ -178,9 +179,9 @@ class RootPathTest {
 
     @Test
     void aRootThatCannotBeCreatedFailsConnectingAndLeavesNoSession() {
-        whole.raw().createWithParents("/closed/given", null).block(SOON);
+        whole.raw().create(CreateSpec.of("/closed/given").withParents()).block(SOON);
         whole.raw()
-                .setAcl("/closed", List.of(new Acl(Acl.READ, Acl.OPEN.identity())))
+                .setAcl("/closed", List.of(new Acl(Acl.READ, Acl.OPEN.identity())), -1)
                 .block(SOON);
         below("/closed/given").raw().create("/a", null).block(SOON);
         int sessions = whole.admin().status().block(SOON).sessions();

@@ -180,7 +180,9 @@ class ZnodeHandleTest {
                         client.at("/shown/a").get().block(SOON),
                         client.raw().get("/shown/a").block(SOON),
                         client.raw().list(ChildrenSpec.of("/shown"), true).blockLast(SOON),
-                        client.observe("/shown/a").skip(1).blockFirst(SOON),
+                        client.observe(ObserveSpec.subtree("/shown/a").includingData())
+                                .skip(1)
+                                .blockFirst(SOON),
                         group.members(client).blockFirst(SOON)))
                 .allSatisfy(result -> assertThat(result.toString()).contains("data=\"grün\\n\""));
     }

@@ -74,12 +74,12 @@ class ReleasedEnsembleTest {
             assertThat(found).isEqualTo(said(released, false));
 
             client.raw()
-                    .set("/config/null", "written by this version".getBytes(UTF_8), 0)
+                    .set("/config/null", "written by this version".getBytes(UTF_8), 0, false)
                     .block(SOON);
             Zxid created = client.raw().exists("/config/null").block(SOON).czxid();
             assertThat(savedByTheConsole("/config/null", created.next())).isEqualTo(409);
             assertThat(savedByTheConsole("/config/null", created)).isEqualTo(200);
-            client.raw().delete("/設定/naïve name with blanks", 0).block(SOON);
+            client.raw().delete("/設定/naïve name with blanks", 0, false).block(SOON);
             List<String> written = tree(client);
             assertThat(written).hasSize(found.size() - 1);
             client.close().block(SOON);

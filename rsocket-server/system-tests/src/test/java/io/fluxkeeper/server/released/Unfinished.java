@@ -3,6 +3,7 @@ package io.fluxkeeper.server.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.PastTree;
@@ -11,11 +12,11 @@ import io.fluxkeeper.client.Revert;
 import io.fluxkeeper.client.recipe.barrier.Latch;
 import io.fluxkeeper.client.recipe.config.Counter;
 import io.fluxkeeper.client.recipe.config.Setting;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
-import io.fluxkeeper.client.recipe.member.Services;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
@@ -38,7 +39,6 @@ import reactor.core.publisher.Mono;
  * version continues. This version must continue in the same way. Because it runs against both, this class may use only
  * the client's public API.
  */
-@SuppressWarnings("deprecation") // also runs with the client of an earlier release
 public final class Unfinished {
     /** The kinds of unfinished work, in the order in which to resume them. */
     public static final List<String> ALL = List.of(
@@ -80,15 +80,16 @@ public final class Unfinished {
 
     /** @param client a client with a session, which may end afterwards */
     public static void leave(FluxkeeperClient client) {
-        client.changeSettings(Map.of("ephemeralsMax", 20_000L, "containerCheckMillis", 100L))
+        client.admin()
+                .changeSettings(Map.of("ephemeralsMax", 20_000L, "containerCheckMillis", 100L))
                 .block(SOON);
         COUNTER.add(client, 7).block(SOON);
-        client.create(UNUSED, null, CreateMode.CONTAINER).block(SOON);
-        client.create(CONTAINER, null, CreateMode.CONTAINER).block(SOON);
-        client.create(CONTAINER + "/child", null).block(SOON);
+        client.raw().create(UNUSED, null, CreateMode.CONTAINER).block(SOON);
+        client.raw().create(CONTAINER, null, CreateMode.CONTAINER).block(SOON);
+        client.raw().create(CONTAINER + "/child", null).block(SOON);
         VALUE.set(client, Map.of("requests", 100)).block(SOON);
         LATCH.countDown(client).block(SOON);
-        Locks.of(client).acquire(PERMIT).flatMap(Lease::release).block(SOON);
+        DistributedLock.of(PERMIT).acquire(client).flatMap(Lease::release).block(SOON);
         QUEUE.put(client, "first").block(SOON);
         QUEUE.put(client, "delayed", SharedQueue.USUAL_PRIORITY, Duration.ofMillis(1))
                 .block(SOON);
@@ -105,40 +106,45 @@ public final class Unfinished {
         failOnce(client, FAILING.attempts(1), "dead letter");
         failOnce(client, FAILING, "awaits its retry");
         leaveAnAccident(client);
-        client.createWithParents(VERSIONED + "/deleted", null).block(SOON);
+        client.raw().create(CreateSpec.of(VERSIONED + "/deleted").withParents()).block(SOON);
         Flux.range(0, 3)
-                .concatMap(i -> client.set(VERSIONED + "/deleted", null))
+                .concatMap(i -> client.raw().set(VERSIONED + "/deleted", null))
                 .blockLast(SOON);
-        client.create(VERSIONED + "/before", null).block(SOON);
-        client.delete(VERSIONED + "/deleted").block(SOON);
+        client.raw().create(VERSIONED + "/before", null).block(SOON);
+        client.raw().delete(VERSIONED + "/deleted").block(SOON);
     }
 
     /** Leaves enough replaced versions to seal blocks of the undo log, including blobs, and a purged subtree. */
     private static void leaveAnAccident(FluxkeeperClient client) {
         Flux.range(0, 200)
-                .concatMap(i -> client.createWithParents(
-                        PAST + "/deleted/" + i, "old ".repeat(i).getBytes(UTF_8)))
+                .concatMap(i -> client.raw()
+                        .create(CreateSpec.of(PAST + "/deleted/" + i)
+                                .data("old ".repeat(i).getBytes(UTF_8))
+                                .withParents()))
                 .blockLast(SOON);
-        client.multi(List.of(new RecipeOperation.Sequence(ZnodePath.of(PAST + "/deleted"), 1_000)))
+        client.raw()
+                .multi(List.of(new RecipeOperation.Sequence(ZnodePath.of(PAST + "/deleted"), 1_000)))
                 .block(SOON);
-        client.create(PAST + "/secret", "leaked".getBytes(UTF_8)).block(SOON);
-        client.create(PAST + "/before", null).block(SOON);
-        client.deleteSubtree(PAST + "/deleted", true).block(SOON);
-        client.delete(PAST + "/secret").block(SOON);
+        client.raw().create(PAST + "/secret", "leaked".getBytes(UTF_8)).block(SOON);
+        client.raw().create(PAST + "/before", null).block(SOON);
+        client.raw().deleteSubtree(PAST + "/deleted", true).block(SOON);
+        client.raw().delete(PAST + "/secret").block(SOON);
         client.admin().purge(PAST + "/secret").block(SOON);
     }
 
     /** Reverts the accident, and tries to read the purged secret. */
     private static String past(FluxkeeperClient client) {
         PastTree before =
-                client.asOf(client.exists(PAST + "/before").block(SOON).czxid());
+                client.asOf(client.raw().exists(PAST + "/before").block(SOON).czxid());
         before.previewRevert(PAST + "/deleted").flatMap(Revert::apply).block(SOON);
         long restored = Flux.range(0, 200)
-                .filterWhen(i -> client.get(PAST + "/deleted/" + i)
+                .filterWhen(i -> client.raw()
+                        .get(PAST + "/deleted/" + i)
                         .map(znode -> new String(znode.data(), UTF_8).equals("old ".repeat(i))))
                 .count()
                 .block(SOON);
-        Object next = client.create(PAST + "/deleted/", null, CreateMode.PERSISTENT_SEQUENTIAL)
+        Object next = client.raw()
+                .create(PAST + "/deleted/", null, CreateMode.PERSISTENT_SEQUENTIAL)
                 .block(SOON)
                 .path();
         String secret = before.get(PAST + "/secret")
@@ -152,17 +158,17 @@ public final class Unfinished {
 
     /** Restores a deleted znode, and returns its version. */
     private static int versions(FluxkeeperClient client) {
-        client.asOf(client.exists(VERSIONED + "/before").block(SOON).czxid())
+        client.asOf(client.raw().exists(VERSIONED + "/before").block(SOON).czxid())
                 .previewRevert(VERSIONED)
                 .flatMap(Revert::apply)
                 .block(SOON);
-        return client.exists(VERSIONED + "/deleted").block(SOON).version();
+        return client.raw().exists(VERSIONED + "/deleted").block(SOON).version();
     }
 
     /** Returns a busy znode's value before its reset, and the clients that its timeline names. */
     private static String reset(FluxkeeperClient client, String path) {
         PastTree before =
-                client.asOf(client.exists(path + "-before").block(SOON).czxid());
+                client.asOf(client.raw().exists(path + "-before").block(SOON).czxid());
         return before.get(path).block(SOON).text() + " by "
                 + client.timeline(path).block(SOON).stream()
                         .map(PastEvent::by)
@@ -184,12 +190,14 @@ public final class Unfinished {
      * @param client a client whose session is still alive when others resume the work
      */
     public static void leaveLast(FluxkeeperClient client) {
-        client.changeSettings(Map.of("sessionTimeoutMillisMax", 120_000L)).block(SOON);
-        client.create("/unfinished/brief", null, CreateMode.CONTAINER).block(SOON);
-        client.create("/unfinished/brief/child", null).block(SOON);
+        client.admin()
+                .changeSettings(Map.of("sessionTimeoutMillisMax", 120_000L))
+                .block(SOON);
+        client.raw().create("/unfinished/brief", null, CreateMode.CONTAINER).block(SOON);
+        client.raw().create("/unfinished/brief/child", null).block(SOON);
         deleteLastChild(client, "/unfinished/brief");
-        Services.of(client, SERVICES)
-                .register(ServiceInstance.of("billing", "billing-1", "10.0.0.1", 8080))
+        ServiceDirectory.of(SERVICES)
+                .register(client, ServiceInstance.of("billing", "billing-1", "10.0.0.1", 8080))
                 .block(SOON);
     }
 
@@ -213,7 +221,7 @@ public final class Unfinished {
                         .block(SOON);
             case "permits" -> permits(client);
             case "service" ->
-                Services.of(client, SERVICES).instances("billing").blockFirst(SOON).stream()
+                ServiceDirectory.of(SERVICES).instances(client, "billing").blockFirst(SOON).stream()
                         .map(instance -> instance.id() + " at " + instance.address() + ":" + instance.port())
                         .toList();
             case "queue" ->
@@ -230,7 +238,8 @@ public final class Unfinished {
 
     private static Map<String, Long> settings(FluxkeeperClient client) {
         Map<String, Long> values = new TreeMap<>();
-        for (ServerReply.SettingValue setting : client.settings().block(SOON).settings()) {
+        for (ServerReply.SettingValue setting :
+                client.admin().settings().block(SOON).settings()) {
             values.put(setting.name(), setting.value());
         }
         return values;
@@ -238,23 +247,25 @@ public final class Unfinished {
 
     private static String containers(FluxkeeperClient client) {
         deleteLastChild(client, CONTAINER);
-        return client.exists(UNUSED)
+        return client.raw()
+                .exists(UNUSED)
                 .map(stat -> "deleted, but not the one that was never used")
                 .block(SOON);
     }
 
     /** Completes when the ensemble has deleted the container. */
     private static void deleteLastChild(FluxkeeperClient client, String container) {
-        client.delete(container + "/child").block(SOON);
-        client.existence(container, Freshness.local())
+        client.raw().delete(container + "/child").block(SOON);
+        client.raw()
+                .existence(container, Freshness.local())
                 .filter(now -> now.stat() == null)
                 .repeatWhenEmpty(looks -> looks.delayElements(Duration.ofMillis(20)))
                 .block(SOON);
     }
 
     private static Object permits(FluxkeeperClient client) {
-        Lease lease = Locks.of(client).acquire(PERMIT).block(SOON);
-        Object line = Locks.of(client).line("/unfinished/permits").blockFirst(SOON).stream()
+        Lease lease = DistributedLock.of(PERMIT).acquire(client).block(SOON);
+        Object line = DistributedLock.of("/unfinished/permits").line(client).blockFirst(SOON).stream()
                 .map(contender -> contender.name())
                 .toList();
         lease.release().block(SOON);

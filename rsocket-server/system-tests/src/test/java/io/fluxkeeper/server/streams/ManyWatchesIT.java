@@ -93,7 +93,7 @@ class ManyWatchesIT {
                         () -> TestSubscriber.builder().initialRequest(0).<TreeEvent>build())
                 .limit(1_100)
                 .toList();
-        paused.forEach(subscriber -> watching.watch("/busy").subscribe(subscriber));
+        paused.forEach(subscriber -> watching.watch(WatchSpec.znode("/busy")).subscribe(subscriber));
         watch("/busy");
         watching.raw().sync().block(PATIENCE);
         for (int change = 1; change <= 5; change++) {

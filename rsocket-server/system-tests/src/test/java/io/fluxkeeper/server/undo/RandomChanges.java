@@ -3,6 +3,7 @@ package io.fluxkeeper.server.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.PastTree;
@@ -152,7 +153,7 @@ final class RandomChanges {
         PastModel.Node node = model.tree.get(path);
         model.tree.put(path, node.with(node.data(), acl, node.creates()));
 
-        model.commit(anna.raw().setAcl(path.value(), acl).as(waiter::await).zxid(), null);
+        model.commit(anna.raw().setAcl(path.value(), acl, -1).as(waiter::await).zxid(), null);
     }
 
     /** Compares a stranger's view while the top is closed, and after it is open again. Not every seed closes a znode by chance. */
@@ -191,7 +192,11 @@ final class RandomChanges {
         List<Acl> acl = mode.isEphemeral() || random.nextInt(4) > 0 ? null : any(ACLS);
         String value = value();
         Stat stat = anna.raw()
-                .create(path.value(), bytes(value), mode, acl, kind.equals("ttl") ? TTL : null)
+                .create(CreateSpec.of(path.value())
+                        .data(bytes(value))
+                        .mode(mode)
+                        .acl(acl)
+                        .timeToLive(kind.equals("ttl") ? TTL : null))
                 .as(waiter::await)
                 .stat();
         model.create(path, value, acl, kind, stat.czxid());

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.Revert;
@@ -151,7 +152,11 @@ final class RecreatingPrograms {
             if (path.contains(target) && existing.add(path)) {
                 List<Acl> acl = RandomChanges.ACLS.get(random(3) > 0 ? 0 : random(3));
                 CreateMode mode = random(8) == 0 ? CreateMode.CONTAINER : CreateMode.PERSISTENT;
-                ensemble.await(program.raw().create(path.value(), value(), mode, acl));
+                ensemble.await(program.raw()
+                        .create(CreateSpec.of(path.value())
+                                .data(value())
+                                .mode(mode)
+                                .acl(acl)));
             }
         }
         if (beforeAccident && random(2) == 0) {

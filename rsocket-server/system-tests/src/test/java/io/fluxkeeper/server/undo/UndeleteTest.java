@@ -3,6 +3,7 @@ package io.fluxkeeper.server.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
@@ -405,10 +406,10 @@ class UndeleteTest {
     void aZnodeThatHadExpiredComesBackWithAWarning() {
         put("/leases", "");
         client.raw()
-                .create("/leases/long", null, CreateMode.PERSISTENT, null, Duration.ofDays(1))
+                .create(CreateSpec.of("/leases/long").timeToLive(Duration.ofDays(1)))
                 .block(SOON);
         Zxid both = client.raw()
-                .create("/leases/short", null, CreateMode.PERSISTENT, null, Duration.ofMillis(1))
+                .create(CreateSpec.of("/leases/short").timeToLive(Duration.ofMillis(1)))
                 .block(SOON)
                 .zxid();
         await().atMost(SOON).until(() -> peer.children("/leases").size() == 1);

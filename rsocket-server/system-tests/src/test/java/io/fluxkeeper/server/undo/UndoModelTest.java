@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Revert;
@@ -180,7 +181,9 @@ class UndoModelTest {
                 .map(i -> "/busy/" + i % 20 + "/job-" + i)
                 .flatMap(
                         path -> client.raw()
-                                .createWithParents(path, new byte[60_000])
+                                .create(CreateSpec.of(path)
+                                        .data(new byte[60_000])
+                                        .withParents())
                                 .then(client.raw().delete(path)),
                         8)
                 .then();

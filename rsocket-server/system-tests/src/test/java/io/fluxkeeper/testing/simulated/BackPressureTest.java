@@ -113,10 +113,9 @@ class BackPressureTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void workThatFindsAQueueFullIsRepeatedWithoutAnAttempt(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void workThatFindsAQueueFullIsRepeatedWithoutAnAttempt() {
+        simulate((ensemble, client) -> {
             ensemble.await(fill(client, 30));
             QUEUE.attempts(1)
                     .process(client, 1, order -> NEXT.put(client, order.value()).doFirst(starts::incrementAndGet))
@@ -441,11 +440,11 @@ class BackPressureTest {
 
     /** The earlier jobs recover in this consumer or in another one. */
     @ParameterizedTest
-    @CsvSource({"7,false", "6,false", "7,true"})
-    void jobsThatHaveRecoveredDelayNoRetry(int version, boolean elsewhere) {
+    @ValueSource(booleans = {false, true})
+    void jobsThatHaveRecoveredDelayNoRetry(boolean elsewhere) {
         logOf(
                 QueueConsumer.class,
-                () -> simulate(version, (ensemble, client) -> {
+                () -> simulate((ensemble, client) -> {
                     ensemble.await(fill(client, 30));
                     List<Integer> done = new ArrayList<>();
                     QUEUE.process(

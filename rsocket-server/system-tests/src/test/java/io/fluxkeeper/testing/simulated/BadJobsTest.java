@@ -21,7 +21,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.task.TaskOutcome;
 import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.client.recipe.work.QueueConsumer;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -133,10 +131,9 @@ class BadJobsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void onlyTheElementsThatCrashTheirConsumersAreSetAside(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void onlyTheElementsThatCrashTheirConsumersAreSetAside() {
+        simulate((ensemble, client) -> {
             ensemble.await(fill(client, 12));
             List<Integer> crashes = new ArrayList<>();
             List<Integer> done = new ArrayList<>();
@@ -173,10 +170,9 @@ class BadJobsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void givingAnElementBackIsNoCrash(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void givingAnElementBackIsNoCrash() {
+        simulate((ensemble, client) -> {
             ensemble.await(fill(client, 1));
             for (int restarts = 0; restarts < 25; restarts++) {
                 FluxkeeperClient own = ensemble.client();
@@ -192,10 +188,9 @@ class BadJobsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void commitWritesOverAQuotaOrWithAnErrorKeepNoSlot(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void commitWritesOverAQuotaOrWithAnErrorKeepNoSlot() {
+        simulate((ensemble, client) -> {
             ensemble.await(limit(client, "/tenant", 1).then(fill(client, 10)));
             Flux<Integer> results = QUEUE.attempts(1).process(client, 4, taken -> {
                 taken.onCommit(multi -> {
@@ -213,12 +208,11 @@ class BadJobsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aConsumerPassesTheElementsThatItAvoids(boolean fallback) {
+    @Test
+    void aConsumerPassesTheElementsThatItAvoids() {
         logOf(
                 QueueConsumer.class,
-                () -> simulate(fallback ? 6 : SemanticsVersion.known(), (ensemble, client) -> {
+                () -> simulate((ensemble, client) -> {
                     ensemble.await(fill(client, 121));
                     ensemble.start("busy", own -> QUEUE.consume(own, 1, n -> Mono.never()));
                     ensemble.runFor(ofSeconds(1));

@@ -116,7 +116,7 @@ class ClientApiTest {
             FluxkeeperClient client = ensemble.client();
             ensemble.await(client.at("/a").put("text"));
 
-            assertThat(ensemble.await(client.observe("/a")
+            assertThat(ensemble.await(client.observe(ObserveSpec.subtree("/a").includingData())
                             .ofType(TreeEvent.OfZnode.class)
                             .map(TreeEvent.OfZnode::text)
                             .delayUntil(text -> client.at("/a").delete())

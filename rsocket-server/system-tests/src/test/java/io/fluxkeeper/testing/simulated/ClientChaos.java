@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.znode.Stat;
@@ -118,7 +119,9 @@ public final class ClientChaos {
                 options,
                 client -> Mono.when(
                         leases.hold(client),
-                        client.observe(ROOT).doOnNext(check::onEvent).doOnNext(leases::onEvent)));
+                        client.observe(ObserveSpec.subtree(ROOT).includingData())
+                                .doOnNext(check::onEvent)
+                                .doOnNext(leases::onEvent)));
         watchers.put(process, check);
         return process;
     }

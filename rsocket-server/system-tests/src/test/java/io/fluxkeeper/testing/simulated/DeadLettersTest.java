@@ -35,10 +35,9 @@ class DeadLettersTest {
                 .then();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aDeadLetterIsRetriedOrDiscardedOnce(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aDeadLetterIsRetriedOrDiscardedOnce() {
+        simulate((ensemble, client) -> {
             ensemble.await(fill(client, 3).then(failAll(client)));
             List<DeadLetter<Integer>> letters =
                     ensemble.await(QUEUE.deadLetters(client).collectList());

@@ -5,7 +5,6 @@ import static io.fluxkeeper.testing.simulated.Jobs.RUN;
 import static io.fluxkeeper.testing.simulated.Jobs.WORKER;
 import static io.fluxkeeper.testing.simulated.Jobs.fill;
 import static io.fluxkeeper.testing.simulated.Jobs.limit;
-import static io.fluxkeeper.testing.simulated.Jobs.logOf;
 import static io.fluxkeeper.testing.simulated.Jobs.numbers;
 import static io.fluxkeeper.testing.simulated.Jobs.simulate;
 import static java.time.Duration.ofSeconds;
@@ -15,13 +14,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
-import io.fluxkeeper.client.recipe.queue.SharedQueue;
-import io.fluxkeeper.client.recipe.support.Fallback;
 import io.fluxkeeper.client.recipe.task.Progress;
 import io.fluxkeeper.client.recipe.task.Tasks;
-import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.protocol.RecipeOperation;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,48 +131,5 @@ class JobLimitsTest {
             assertThat(ensemble.await(client.at("/queue/consumers").childNames().count()))
                     .isEqualTo(3);
         });
-    }
-
-    @Test
-    void aRunningConsumerLeavesTheFallbackAfterAnUpgrade() {
-        List<String> log = logOf(
-                Fallback.class,
-                () -> simulate(6, (ensemble, client) -> {
-                    List<Fence> fences = new ArrayList<>();
-                    ensemble.start(
-                            "a",
-                            options -> options.sessionTimeout(ofSeconds(20)),
-                            own -> fill(own, 1)
-                                    .thenMany(QUEUE.process(
-                                            own, 2, taken -> Mono.never().doFirst(() -> fences.add(taken.fence())))));
-                    ensemble.runFor(ofSeconds(40));
-                    PeerId peer = ensemble.killLeader();
-                    ensemble.hosts().disk(peer).upgrade();
-                    ensemble.restart(peer);
-                    ensemble.runFor(ofSeconds(5));
-                    ensemble.await(client.admin().changeSettings(Map.of(SemanticsVersion.SETTING, 7L)));
-                    ensemble.runFor(ofSeconds(40));
-                    ensemble.await(fill(client, 2));
-                    ensemble.runFor(ofSeconds(1));
-
-                    assertThat(fences).hasSize(2);
-                    assertThat(fences.get(1).checks()).hasOnlyElementsOfType(RecipeOperation.Held.class);
-                    ensemble.await(client.raw().multi(fences.get(0).checks()));
-                }));
-
-        assertThat(log).filteredOn(line -> line.contains("falls back")).hasSize(1);
-    }
-
-    @Test
-    void aFallbackOnACurrentEnsembleIsLoggedOnce() {
-        SharedQueue<Integer> queue = SharedQueue.of("/" + "q".repeat(3_000), Integer.class);
-
-        assertThat(logOf(
-                        Fallback.class,
-                        () -> simulate((ensemble, client) ->
-                                ensemble.await(queue.put(client, 1).repeat(2).then()))))
-                .singleElement()
-                .asString()
-                .contains("at most 2048 characters");
     }
 }

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
@@ -21,8 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** A consumer that drains or closes takes nothing new, and keeps what it finishes. */
@@ -34,10 +33,9 @@ class JobShutdownTest {
         return Work.withCleanup(Mono.delay(length).thenReturn(number), Mono.delay(ofMillis(200)));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aClosingConsumerCommitsWhatFinishesAndClaimsNoMore(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aClosingConsumerCommitsWhatFinishesAndClaimsNoMore() {
+        simulate((ensemble, client) -> {
             ensemble.await(fill(client, 2));
             FluxkeeperClient closing = ensemble.client();
             var consumer = QUEUE.consume(closing, 4, n -> job(n, n == 0 ? ofMillis(500) : ofMinutes(1)))
@@ -80,10 +78,9 @@ class JobShutdownTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aDrainingConsumerFinishesWithinItsGraceAndGivesTheRestBack(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aDrainingConsumerFinishesWithinItsGraceAndGivesTheRestBack() {
+        simulate((ensemble, client) -> {
             ensemble.await(fill(client, 3));
             Worker leaving = WORKER.concurrency(2).grace(ofSeconds(5)).drainWhen(Mono.delay(ofSeconds(1)));
 
@@ -169,7 +166,7 @@ class JobShutdownTest {
                     .subscribe();
             ensemble.runFor(ofSeconds(1));
 
-            client.recipeHost().shutdown().begin();
+            ClientInternals.shutdown(client).begin();
             ensemble.runFor(ofMinutes(2));
 
             assertThat(started).containsExactly(0, 1, 2);

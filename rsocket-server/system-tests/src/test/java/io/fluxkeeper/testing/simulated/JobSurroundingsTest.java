@@ -29,8 +29,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -113,18 +111,8 @@ class JobSurroundingsTest {
     }
 
     @Test
-    void aPutInATransactionNamesTheVersionThatItNeeds() {
-        simulate(
-                6,
-                (ensemble, client) -> assertThatThrownBy(() ->
-                                ensemble.await(QUEUE.put(client.multi(), 1).run()))
-                        .hasMessageContaining("version 7"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aConsumerMeasuresItsQueue(int version) {
-        simulate(version, (ensemble, client) -> {
+    void aConsumerMeasuresItsQueue() {
+        simulate((ensemble, client) -> {
             Map<String, RecipeMeters.Backlog> backlogs = new TreeMap<>();
             List<String> failures = new ArrayList<>();
             RecipeMeters.of(client).add(new RecipeMeters.Recorder() {

@@ -9,7 +9,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Tasks;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -27,11 +26,7 @@ final class Jobs {
     private Jobs() {}
 
     static void simulate(BiConsumer<SimulatedEnsemble, FluxkeeperClient> scenario) {
-        simulate(SemanticsVersion.known(), scenario);
-    }
-
-    static void simulate(int version, BiConsumer<SimulatedEnsemble, FluxkeeperClient> scenario) {
-        Simulation.peers(1).semanticsVersion(version).seed(1).run(ensemble -> {
+        Simulation.peers(1).seed(1).run(ensemble -> {
             ensemble.runFor(ofSeconds(1)); // a new ensemble serves shortly before it has its semantics version
             scenario.accept(ensemble, ensemble.client());
         });

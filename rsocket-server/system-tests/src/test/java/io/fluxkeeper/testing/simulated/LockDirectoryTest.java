@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.znode.ZnodeData;
-import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,50 +62,17 @@ class LockDirectoryTest {
     }
 
     @Test
-    void busyDirectoryOfAnOlderEnsembleStaysAndIsNotReadForEachUse() {
-        Simulation.peers(1)
-                .semanticsVersion(SemanticsVersion.RECIPES - 1)
-                .seed(1)
-                .run(ensemble -> {
-                    AtomicInteger calls = new AtomicInteger();
-                    ObservationRegistry registry = ObservationRegistry.create();
-                    registry.observationConfig().observationHandler(call -> calls.incrementAndGet() > 0);
-                    FluxkeeperClient client = ensemble.await(FluxkeeperClient.builder()
-                            .addresses(ensemble.addresses())
-                            .observationRegistry(registry)
-                            .connect());
-                    ensemble.await(lockNodeOfOneUse(client));
-                    calls.set(0);
-
-                    for (int use = 1; use <= 5; use++) {
-                        ensemble.runFor(Duration.ofSeconds(3));
-                        assertThat(ensemble.await(lockNodeOfOneUse(client))).endsWith("000" + use);
-                    }
-
-                    assertThat(calls)
-                            .as("a create, a listing and a delete for each use")
-                            .hasValue(15);
-                    ensemble.runFor(Duration.ofSeconds(6));
-                    assertThat(paths(ensemble)).containsExactly("/locks");
-                });
-    }
-
-    @Test
     void directoryThatWasRecreatedBetweenTwoUsesDoesNotReviveAFence() {
-        Simulation.peers(1)
-                .semanticsVersion(SemanticsVersion.RECIPES - 1)
-                .seed(1)
-                .run(ensemble -> {
-                    FluxkeeperClient client = ensemble.client();
-                    String first = ensemble.await(lockNodeOfOneUse(client));
-                    ensemble.await(client.at("/locks/a")
-                            .delete()
-                            .then(client.at("/locks/a").put(null)));
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.client();
+            String first = ensemble.await(lockNodeOfOneUse(client));
+            ensemble.await(
+                    client.at("/locks/a").delete().then(client.at("/locks/a").put(null)));
 
-                    assertThat(ensemble.await(lockNodeOfOneUse(client)))
-                            .endsWith("0000")
-                            .isNotEqualTo(first);
-                });
+            assertThat(ensemble.await(lockNodeOfOneUse(client)))
+                    .endsWith("0000")
+                    .isNotEqualTo(first);
+        });
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
@@ -96,7 +97,11 @@ class MovedEnsembleTest {
             Supplier<FluxkeeperClientBuilder> builder =
                     () -> FluxkeeperClient.builder().addresses(addresses);
             List<TreeEvent> watched = new ArrayList<>();
-            builder.get().withoutSession().start().observe("/a").subscribe(watched::add);
+            builder.get()
+                    .withoutSession()
+                    .start()
+                    .observe(ObserveSpec.subtree("/a").includingData())
+                    .subscribe(watched::add);
             ensemble.runUntil(() -> !watched.isEmpty(), MOVE_MAX);
             return new Clients(
                     ensemble.await(builder.get().connect(), MOVE_MAX),

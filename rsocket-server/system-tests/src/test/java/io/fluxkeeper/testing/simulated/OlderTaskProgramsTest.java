@@ -9,6 +9,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.ClientInternals;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
@@ -156,7 +157,7 @@ class OlderTaskProgramsTest {
         simulate((ensemble, client) -> {
             ensemble.await(submitByPage(client));
             FluxkeeperClient own = ensemble.client();
-            own.recipeHost().shutdown().begin();
+            ClientInternals.shutdown(own).begin();
             RUN.work(own, WORKER, task -> Mono.error(new IllegalStateException("the pool is closed")))
                     .onErrorComplete()
                     .subscribe();

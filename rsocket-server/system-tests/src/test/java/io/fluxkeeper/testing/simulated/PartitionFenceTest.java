@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -75,13 +74,13 @@ class PartitionFenceTest {
     @Test
     @Timeout(600)
     void onlyTheCurrentGrantIsAcceptedAmongAHundredThousand() {
-        onlyTheCurrentGrantIsAccepted(6, 100_000);
+        onlyTheCurrentGrantIsAccepted(100_000);
     }
 
     @ParameterizedTest
-    @CsvSource({"1,4", "3,4", "4,4", "6,4", "7,4", "1,3000"})
-    void onlyTheCurrentGrantIsAccepted(int version, int count) {
-        Simulation.peers(1).semanticsVersion(version).seed(1).run(ensemble -> {
+    @ValueSource(ints = {4, 3_000})
+    void onlyTheCurrentGrantIsAccepted(int count) {
+        Simulation.peers(1).seed(1).run(ensemble -> {
             Owner a = new Owner(ensemble, "a", count);
             ensemble.runUntil(() -> a.fences.size() == count);
             Fence kept = a.fences.get(count / 2 - 1);

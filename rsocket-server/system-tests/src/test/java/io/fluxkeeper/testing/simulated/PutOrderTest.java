@@ -6,33 +6,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.config.Setting;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A put keeps its place among the client's calls, at every semantics version. */
+/** A put keeps its place among the client's calls. */
 @Tag("slow")
 class PutOrderTest {
-    static IntStream versions() {
-        return IntStream.rangeClosed(1, SemanticsVersion.known());
-    }
 
-    @ParameterizedTest
-    @MethodSource("versions")
-    void putsOnANewPathApplyInOrder(int version) {
-        Simulation.peers(3).semanticsVersion(version).seeds(10).run(ensemble -> {
+    @Test
+    void putsOnANewPathApplyInOrder() {
+        Simulation.peers(3).seeds(10).run(ensemble -> {
             SimulatedProcess process = ensemble.start("a", client -> Mono.never());
             for (String path : List.of("/a/b/c", "/d/e/f")) {
                 ZnodeHandle znode = process.client().at(path);
@@ -53,10 +44,9 @@ class PutOrderTest {
         });
     }
 
-    @ParameterizedTest
-    @MethodSource("versions")
-    void laterCallsSeeThePut(int version) {
-        Simulation.peers(3).semanticsVersion(version).seeds(2).run(ensemble -> {
+    @Test
+    void laterCallsSeeThePut() {
+        Simulation.peers(3).seeds(2).run(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             for (int size : List.of(1, 1_000_000)) {
                 ZnodeHandle top = client.at("/" + size);
@@ -101,13 +91,12 @@ class PutOrderTest {
         return ensemble.await(Flux.merge(first.then(Mono.<T>empty()), second).singleOrEmpty());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {SemanticsVersion.CONDITIONS, SemanticsVersion.RECIPES})
-    void aPutIsOneTransactionAndPutsArePipelined(int version) {
-        Simulation.peers(3).semanticsVersion(version).seed(1).run(ensemble -> {
+    @Test
+    void aPutIsOneTransactionAndPutsArePipelined() {
+        Simulation.peers(3).seed(1).run(ensemble -> {
             ensemble.runFor(Duration.ofSeconds(1));
             FluxkeeperClient client = ensemble.client();
-            ensemble.await(client.at("/first").put("x")); // learns which operations the ensemble has
+            ensemble.await(client.at("/first").put("x"));
             Zxid before = client.lastSeen();
             assertThat(ensemble.await(client.at("/a/b/c").put("x")).czxid()).isEqualTo(before.next());
 
@@ -143,10 +132,9 @@ class PutOrderTest {
         });
     }
 
-    @ParameterizedTest
-    @MethodSource("versions")
-    void aDeletedRootIsRecreatedInOrder(int version) {
-        Simulation.peers(1).semanticsVersion(version).seed(1).run(ensemble -> {
+    @Test
+    void aDeletedRootIsRecreatedInOrder() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
             FluxkeeperClient client = ensemble.start("a", options -> options.root("/r/s"), own -> Mono.never())
                     .client();
             ZnodeHandle root = client.at("/");
@@ -161,7 +149,7 @@ class PutOrderTest {
 
     @Test
     void aCancelledPutDoesNotBlockLaterCalls() {
-        Simulation.peers(3).semanticsVersion(1).seeds(20).run(ensemble -> {
+        Simulation.peers(3).seeds(20).run(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             Mono<Stat> cancelled = client.at("/a/b/c").put("x").take(Duration.ofMillis(ensemble.seed() - 1));
             assertThat(second(ensemble, cancelled, client.at("/d").put("x"))).isNotNull();

@@ -42,8 +42,6 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -54,17 +52,13 @@ class RecipeOptionsTest {
     private static final SharedQueue<Integer> QUEUE = SharedQueue.of("/queue", Integer.class);
     private static final Worker WORKER = Worker.named("a");
 
-    private static void simulate(int version, BiConsumer<SimulatedEnsemble, FluxkeeperClient> scenario) {
-        Simulation.peers(3)
-                .semanticsVersion(version)
-                .seed(1)
-                .run(ensemble -> scenario.accept(ensemble, ensemble.client()));
+    private static void simulate(BiConsumer<SimulatedEnsemble, FluxkeeperClient> scenario) {
+        Simulation.peers(3).seed(1).run(ensemble -> scenario.accept(ensemble, ensemble.client()));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aReentryKeepsTheLockAfterTheOuterUseHasEnded(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aReentryKeepsTheLockAfterTheOuterUseHasEnded() {
+        simulate((ensemble, client) -> {
             DistributedLock lock =
                     DistributedLock.of(LockSpec.exclusive("/lock").reentrant());
             Lease inner = ensemble.await(lock.using(
@@ -79,7 +73,7 @@ class RecipeOptionsTest {
 
     @Test
     void aNestedReaderDoesNotWaitBehindAWriterAndCannotUpgrade() {
-        simulate(7, (ensemble, client) -> {
+        simulate((ensemble, client) -> {
             DistributedLock read = DistributedLock.of(LockSpec.shared("/lock"));
             DistributedLock write =
                     DistributedLock.of(LockSpec.exclusive("/lock").reentrant());
@@ -96,10 +90,9 @@ class RecipeOptionsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aTaskOverItsTimeLimitFailsAndCanBeRunAgain(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aTaskOverItsTimeLimitFailsAndCanBeRunAgain() {
+        simulate((ensemble, client) -> {
             ensemble.await(RUN.timeLimit(ofSeconds(3)).submit(client, List.of(5, 0, 7)));
             ensemble.await(
                     RUN.work(client, WORKER, task -> task.input() == 0 ? Mono.never() : Mono.just(task.input())));
@@ -121,10 +114,9 @@ class RecipeOptionsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aTaskThatKillsItsWorkersIsSetAside(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aTaskThatKillsItsWorkersIsSetAside() {
+        simulate((ensemble, client) -> {
             ensemble.await(RUN.submit(client, List.of(1)));
             AtomicInteger starts = new AtomicInteger();
             SimulatedProcess worker = ensemble.start(
@@ -141,10 +133,9 @@ class RecipeOptionsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aDrainingWorkerFinishesWithinItsGraceAndGivesTheRestBack(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aDrainingWorkerFinishesWithinItsGraceAndGivesTheRestBack() {
+        simulate((ensemble, client) -> {
             ensemble.await(RUN.submit(client, List.of(3, 100, 1)));
             Worker leaving = WORKER.concurrency(2).grace(ofSeconds(5)).drainWhen(Mono.delay(ofSeconds(2)));
             SimulatedProcess first = ensemble.start(
@@ -162,10 +153,9 @@ class RecipeOptionsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aRejectedCommitWriteFailsOnlyItsElement(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aRejectedCommitWriteFailsOnlyItsElement() {
+        simulate((ensemble, client) -> {
             ensemble.await(
                     Flux.just(1, 1, 2).concatMap(n -> QUEUE.put(client, n)).then());
             Flux<Integer> results = QUEUE.attempts(1).process(client, 1, delivery -> {
@@ -178,10 +168,9 @@ class RecipeOptionsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aSubscriberWithoutDemandStopsTheClaims(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aSubscriberWithoutDemandStopsTheClaims() {
+        simulate((ensemble, client) -> {
             ensemble.await(
                     Flux.range(0, 10).concatMap(n -> QUEUE.put(client, n)).then());
             QUEUE.consume(client, 2, Mono::just)
@@ -195,7 +184,7 @@ class RecipeOptionsTest {
 
     @Test
     void aQueueThatFillsItsQuotaCanBeEmptied() {
-        simulate(7, (ensemble, client) -> {
+        simulate((ensemble, client) -> {
             ensemble.await(QUEUE.put(client, 0)
                     .then(client.admin().setQuota("/queue", new QuotaLimits(null, null, 7L, null))));
             assertThatThrownBy(() -> ensemble.await(Flux.range(1, 9)
@@ -211,7 +200,7 @@ class RecipeOptionsTest {
 
     @Test
     void concurrentPutsNeverExceedTheCapacity() {
-        simulate(7, (ensemble, client) -> {
+        simulate((ensemble, client) -> {
             ensemble.await(Flux.range(0, 50)
                     .flatMap(n -> QUEUE.capacity(5).put(client, n).onErrorComplete(QueueFullException.class))
                     .then());
@@ -222,18 +211,15 @@ class RecipeOptionsTest {
 
     @Test
     void concurrentAdditionsApplyInOrder() {
-        simulate(
-                7,
-                (ensemble, client) -> assertThat(ensemble.await(Flux.range(0, 200)
-                                .flatMapSequential(
-                                        n -> Counter.of("/new/counter").add(client, 1))
-                                .collectList()))
-                        .isEqualTo(LongStream.rangeClosed(1, 200).boxed().toList()));
+        simulate((ensemble, client) -> assertThat(ensemble.await(Flux.range(0, 200)
+                        .flatMapSequential(n -> Counter.of("/new/counter").add(client, 1))
+                        .collectList()))
+                .isEqualTo(LongStream.rangeClosed(1, 200).boxed().toList()));
     }
 
     @Test
     void thousandsOfHoldersAndWaitersResumeAtAnotherPeer() {
-        simulate(7, (ensemble, observer) -> {
+        simulate((ensemble, observer) -> {
             List<Lease> leases = new ArrayList<>();
             SimulatedProcess process = ensemble.start(
                     "a",
@@ -258,7 +244,7 @@ class RecipeOptionsTest {
 
     @Test
     void deletingAClaimCancelsOnlyItsWork() {
-        simulate(7, (ensemble, operator) -> {
+        simulate((ensemble, operator) -> {
             List<Integer> cancelled = new ArrayList<>();
             ensemble.start(
                     "a",
@@ -276,7 +262,7 @@ class RecipeOptionsTest {
 
     @Test
     void mixingUpALockAndItsNodeIsAnError() {
-        simulate(7, (ensemble, client) -> {
+        simulate((ensemble, client) -> {
             Fence fence =
                     ensemble.await(DistributedLock.of("/lock").acquire(client)).fence();
             Zxid token = new Zxid(fence.number());
@@ -292,7 +278,7 @@ class RecipeOptionsTest {
 
     @Test
     void aTransactionCannotLockOnePathTwice() {
-        simulate(7, (ensemble, client) -> {
+        simulate((ensemble, client) -> {
             Operation lock = new RecipeOperation.Lock(ZnodePath.of("/lock"), LockKind.SHARED, 1, 1, null);
             assertThatThrownBy(() -> ensemble.await(client.raw().multi(List.of(lock, lock))))
                     .isInstanceOf(BadRequestException.class)
@@ -303,7 +289,7 @@ class RecipeOptionsTest {
 
     @Test
     void aFlakyTaskDoesNotWaitForABusyWorker() {
-        simulate(7, (ensemble, client) -> {
+        simulate((ensemble, client) -> {
             ensemble.await(RUN.submit(client, List.of(0, 1)));
             for (String name : List.of("a", "b")) {
                 ensemble.start(
@@ -319,10 +305,9 @@ class RecipeOptionsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void permitsObeyTheStrictestPredecessor(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void permitsObeyTheStrictestPredecessor() {
+        simulate((ensemble, client) -> {
             DistributedLock permit = DistributedLock.of(LockSpec.permits("/pool", 1, 3));
             for (LockSpec first :
                     List.of(LockSpec.exclusive("/pool"), LockSpec.shared("/pool"), LockSpec.permits("/pool", 2, 2))) {
@@ -348,7 +333,7 @@ class RecipeOptionsTest {
 
     @Test
     void anUpdateKeepsAFractionThatItDoesNotChange() {
-        simulate(7, (ensemble, client) -> {
+        simulate((ensemble, client) -> {
             ensemble.await(client.at("/rate").put("{\"rate\":1.5,\"burst\":1}"));
             ensemble.await(
                     Setting.of("/rate", Rate.class).update(client, new Rate(0, 0), now -> new Rate(now.rate(), 2)));
@@ -356,10 +341,9 @@ class RecipeOptionsTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aCounterRejectsAFraction(int version) {
-        simulate(version, (ensemble, client) -> {
+    @Test
+    void aCounterRejectsAFraction() {
+        simulate((ensemble, client) -> {
             ensemble.await(client.at("/count").put("1.5"));
             assertThatThrownBy(() -> ensemble.await(Counter.of("/count").add(client, 1)))
                     .hasMessage("/count is not a 64-bit integer");
@@ -368,7 +352,7 @@ class RecipeOptionsTest {
 
     @Test
     void anUnnoticedLossOfALeaseIsLogged() {
-        Runnable scenario = () -> simulate(7, (ensemble, client) -> {
+        Runnable scenario = () -> simulate((ensemble, client) -> {
             Lease lease = ensemble.await(DistributedLock.of("/lock").acquire(client));
             ensemble.await(client.raw().deleteSubtree("/lock", true));
             ensemble.runFor(ofSeconds(1));
@@ -379,7 +363,7 @@ class RecipeOptionsTest {
 
     @Test
     void droppedResultsOfAQueueAreLogged() {
-        Runnable scenario = () -> simulate(7, (ensemble, client) -> {
+        Runnable scenario = () -> simulate((ensemble, client) -> {
             ensemble.await(QUEUE.put(client, 1));
             ensemble.await(QUEUE.consume(client, 1, one -> Flux.just(one, one)).next());
         });

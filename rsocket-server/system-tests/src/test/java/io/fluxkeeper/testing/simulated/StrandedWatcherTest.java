@@ -72,7 +72,7 @@ class StrandedWatcherTest {
                         MOVE_MAX));
     }
 
-    /** The follower keeps serving, so the client must find out by itself, as it must at a peer of an older release. */
+    /** The follower keeps serving, so the client must find out by itself. */
     @Test
     void aWatcherLeavesAFollowerWhoseLinkOnlyTrickles() {
         THREE.run(ensemble -> watchThrough(

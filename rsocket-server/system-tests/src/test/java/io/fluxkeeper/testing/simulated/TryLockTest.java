@@ -10,8 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -24,10 +23,9 @@ class TryLockTest {
                 .onErrorReturn(TimeoutException.class, false);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7, 8})
-    void manyCallersKeepGettingTheLock(int version) {
-        Simulation.peers(3).semanticsVersion(version).seed(1).run(ensemble -> {
+    @Test
+    void manyCallersKeepGettingTheLock() {
+        Simulation.peers(3).seed(1).run(ensemble -> {
             List<FluxkeeperClient> clients = IntStream.range(0, 8)
                     .mapToObj(n -> ensemble.start("c" + n, own -> Mono.never()).client())
                     .toList();
@@ -41,10 +39,9 @@ class TryLockTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7, 8})
-    void aRejectedCallerCreatesNoZnode(int version) {
-        Simulation.peers(1).semanticsVersion(version).seed(1).run(ensemble -> {
+    @Test
+    void aRejectedCallerCreatesNoZnode() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.runFor(Duration.ofSeconds(2));
             ensemble.await(DistributedLock.of(LockSpec.shared("/read").and(LockSpec.permits("/pool", 2, 3)))

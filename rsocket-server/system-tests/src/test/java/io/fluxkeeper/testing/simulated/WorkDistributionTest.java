@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -35,14 +35,13 @@ class WorkDistributionTest {
         return IntStream.range(0, count).boxed().toList();
     }
 
-    private static void simulate(int version, Simulation.Scenario scenario) {
-        Simulation.peers(3).semanticsVersion(version).seed(1).run(scenario);
+    private static void simulate(Simulation.Scenario scenario) {
+        Simulation.peers(3).seed(1).run(scenario);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void theFenceOfAFailedAttemptIsRejectedDuringTheNextOne(int version) {
-        simulate(version, ensemble -> {
+    @Test
+    void theFenceOfAFailedAttemptIsRejectedDuringTheNextOne() {
+        simulate(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.await(client.at("/value").put("none").then(RUN.submit(client, numbers(1))));
             List<Fence> fences = new ArrayList<>();
@@ -62,10 +61,9 @@ class WorkDistributionTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void eachGoodElementStartsOnceBesideFailingOnes(int version) {
-        simulate(version, ensemble -> {
+    @Test
+    void eachGoodElementStartsOnceBesideFailingOnes() {
+        simulate(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.await(
                     Flux.range(0, 100).concatMap(n -> QUEUE.put(client, n)).then());
@@ -92,10 +90,9 @@ class WorkDistributionTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aFailureBesideHangingWorkNeitherCancelsItNorStopsTheConsumer(int version) {
-        simulate(version, ensemble -> {
+    @Test
+    void aFailureBesideHangingWorkNeitherCancelsItNorStopsTheConsumer() {
+        simulate(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.await(
                     Flux.range(0, 20).concatMap(n -> QUEUE.put(client, n)).then());
@@ -116,10 +113,9 @@ class WorkDistributionTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void concurrentPutsToANewQueueKeepTheirOrder(int version) {
-        Simulation.peers(3).semanticsVersion(version).seeds(5).run(ensemble -> {
+    @Test
+    void concurrentPutsToANewQueueKeepTheirOrder() {
+        Simulation.peers(3).seeds(5).run(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.await(Flux.range(0, 50)
                     .delayElements(ofMillis(1))
@@ -133,9 +129,9 @@ class WorkDistributionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6,200,20", "7,200,20", "7,12,40000"})
-    void aBrokenWorkerFailsNoTaskForGood(int version, int tasks, int workMillis) {
-        simulate(version, ensemble -> {
+    @CsvSource({"200,20", "12,40000"})
+    void aBrokenWorkerFailsNoTaskForGood(int tasks, int workMillis) {
+        simulate(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.start(
                     "broken",
@@ -155,10 +151,9 @@ class WorkDistributionTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void goodResultsPrecedeTheFailure(int version) {
-        simulate(version, ensemble -> {
+    @Test
+    void goodResultsPrecedeTheFailure() {
+        simulate(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.await(RUN.submit(client, numbers(4))
                     .then(RUN.work(client, Worker.named("a"), task -> Mono.just(6 / task.input()))));
@@ -170,10 +165,9 @@ class WorkDistributionTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void aHangingTaskHoldsUpNoOther(int version) {
-        simulate(version, ensemble -> {
+    @Test
+    void aHangingTaskHoldsUpNoOther() {
+        simulate(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             for (String name : List.of("a", "b")) {
                 ensemble.start(
@@ -190,10 +184,9 @@ class WorkDistributionTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void joiningWorkersRestartNothingAndEachRunsFewTasks(int version) {
-        simulate(version, ensemble -> {
+    @Test
+    void joiningWorkersRestartNothingAndEachRunsFewTasks() {
+        simulate(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             ensemble.await(RUN.submit(client, numbers(400)));
             List<Integer> runningAtStart = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
@@ -40,7 +41,9 @@ class WorkUnderLockTest {
                 client -> client.at("/").get().map(WorkUnderLockTest::crash),
                 client -> client.at("/a").set(1).onErrorResume(WorkUnderLockTest::crash),
                 client -> client.at("/a").put(1).flatMap(WorkUnderLockTest::crash),
-                client -> client.observe("/").next().flatMap(WorkUnderLockTest::crash),
+                client -> client.observe(ObserveSpec.subtree("/").includingData())
+                        .next()
+                        .flatMap(WorkUnderLockTest::crash),
                 client -> client.at("/").children().next().flatMap(WorkUnderLockTest::crash),
                 client -> Work.blocking(() -> 1).flatMap(WorkUnderLockTest::crash),
                 client -> Work.withCleanup(Mono.just(1), client.at("/").get().map(WorkUnderLockTest::crash)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -40,7 +41,7 @@ class ZonesTest {
         Simulation.peers(3).consensus(consensus).seeds(3).run(ensemble -> {
             Site site = Site.of(ensemble);
             AtomicInteger events = new AtomicInteger();
-            site.other.watch("/a").subscribe(event -> events.incrementAndGet());
+            site.other.watch(WatchSpec.znode("/a")).subscribe(event -> events.incrementAndGet());
             ensemble.runFor(Duration.ofSeconds(1));
             AtomicInteger paths = new AtomicInteger();
 

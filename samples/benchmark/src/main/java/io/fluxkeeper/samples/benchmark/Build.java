@@ -37,10 +37,7 @@ record Build(Path directory) {
         return directory.resolve("samples/benchmark/target/benchmark.jar");
     }
 
-    /**
-     * Returns the most recently built release archive, if any. A checkout of Fluxkeeper's first release builds no
-     * archive.
-     */
+    /** Returns the most recently built release archive, if any. */
     Optional<Path> archive() throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve("rsocket-server/target"))) {
             return files.filter(file -> file.toString().endsWith(".tar.gz"))

@@ -4,12 +4,9 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.MultiBuilder;
-import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -23,11 +20,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/**
- * A connection that uses Fluxkeeper's native client. This class must also work with the client jars of earlier
- * releases.
- */
-@SuppressWarnings("deprecation") // earlier releases have only the deprecated methods
+/** A connection that uses Fluxkeeper's native client. This class must also work with the client jar of the previous release. */
 final class FluxkeeperConnection implements ZoneConnection {
     private final FluxkeeperClient client;
 
@@ -35,7 +28,7 @@ final class FluxkeeperConnection implements ZoneConnection {
     FluxkeeperConnection(String address, @Nullable Path ca) {
         FluxkeeperClientBuilder builder =
                 FluxkeeperClient.builder().addresses(address).sessionTimeout(SESSION_TIMEOUT);
-        if (ca != null) { // the client of Fluxkeeper's first release has no tls() method
+        if (ca != null) {
             builder.tls(ca);
         }
         client = Objects.requireNonNull(builder.connect().block(SETUP_TIME));
@@ -43,22 +36,22 @@ final class FluxkeeperConnection implements ZoneConnection {
 
     @Override
     public Mono<?> get(String path) {
-        return client.get(path);
+        return client.raw().get(path);
     }
 
     @Override
     public Mono<?> set(String path, byte[] value) {
-        return client.set(path, value, Operation.ANY_VERSION);
+        return client.raw().set(path, value);
     }
 
     @Override
     public Mono<?> create(String path, byte[] value) {
-        return client.create(path, value);
+        return client.raw().create(path, value);
     }
 
     @Override
     public Mono<?> delete(String path) {
-        return client.delete(path);
+        return client.raw().delete(path);
     }
 
     @Override
@@ -71,7 +64,7 @@ final class FluxkeeperConnection implements ZoneConnection {
                 case DELETE -> multi.delete(write.path(), Operation.ANY_VERSION);
             };
         }
-        return multi.commit();
+        return multi.run();
     }
 
     @Override
@@ -92,7 +85,7 @@ final class FluxkeeperConnection implements ZoneConnection {
 
     @Override
     public Mono<?> lockAndUnlock(String path) {
-        return Locks.of(client).usingLock(path, fence -> Mono.empty()).then();
+        return DistributedLock.of(path).using(client, fence -> Mono.empty()).then();
     }
 
     @Override
@@ -125,17 +118,12 @@ final class FluxkeeperConnection implements ZoneConnection {
 
     @Override
     public void watch(String path, Runnable onChange) {
-        client.watch(path).subscribe(event -> onChange.run());
+        client.watch(WatchSpec.znode(path)).subscribe(event -> onChange.run());
     }
 
     @Override
     public Mono<?> clear(String root) {
-        return new SubtreeDeleter(
-                        this,
-                        path -> client.children(path).map(reply -> reply.names()),
-                        NoNodeException.class,
-                        NotEmptyException.class)
-                .delete(root);
+        return client.at(root).deleteSubtree();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -45,11 +44,7 @@ record FluxkeeperProbe(Path directory, int adminPort) implements ServerProbe {
     }
 
     private String field(String request, String pointer) throws IOException {
-        try {
-            return new ObjectMapper().readTree(text(request)).at(pointer).asText();
-        } catch (FileNotFoundException olderRelease) {
-            return "";
-        }
+        return new ObjectMapper().readTree(text(request)).at(pointer).asText();
     }
 
     @Override

@@ -7,7 +7,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Deletes a subtree with plain listings and deletes, which every client library and release has.
+ * Deletes a subtree with plain listings and deletes, for a client library that has no call for that.
  *
  * @param children lists the names of a znode's children, or their first page
  * @param noNode the library's error for a missing znode

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.zookeeper.compared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.process.Launcher;
@@ -82,7 +83,7 @@ class UndoUnderKafka {
         Flux.range(0, 400)
                 .map(i -> "/busy/" + i % 20 + "/job-" + i)
                 .concatMap(path -> client.raw()
-                        .createWithParents(path, new byte[500_000])
+                        .create(CreateSpec.of(path).data(new byte[500_000]).withParents())
                         .then(client.raw().delete(path)))
                 .blockLast(PATIENCE);
         assertThat(client.pastReach("/busy").block(PATIENCE).zxid())
