@@ -340,6 +340,29 @@ public abstract class AtomicBroadcastContract {
         assertThat(old.propose("refused")).isNull();
     }
 
+    /** The leader never misses its followers for long, but their answers get older and older. */
+    @Test
+    void leaderWhoseQuorumAnswersWithAGrowingDelayIsReplaced() {
+        BroadcastCluster cluster = serving(3);
+        BroadcastHost old = cluster.leader();
+        List<BroadcastHost> followers = cluster.followers();
+        cluster.ticks(2 * PING_TICKS);
+        cluster.silent = (_, to) -> to.equals(old.id());
+
+        for (int round = 0; round < 100 && old.isServing(); round++) {
+            for (BroadcastHost follower : followers) {
+                cluster.link(follower.id(), old.id()).deliverOne(follower.id(), PeerMessage.Lane.LIVE);
+            }
+            cluster.ticks(2 * PING_TICKS);
+        }
+
+        assertThat(old.traced(Effect.Disconnect.class))
+                .extracting(Effect.Disconnect::reason)
+                .contains("heartbeat timeout: a quorum of followers answers only with a long delay");
+        runUntilTheOthersServe(cluster, old);
+        assertThat(cluster.leader()).isNotSameAs(old);
+    }
+
     @Test
     void peerPartitionedOnlyFromTheLeaderDoesNotDeposeIt() {
         BroadcastCluster cluster = serving(3);

@@ -205,6 +205,29 @@ class ApplierTest {
         assertThat(peer.replica.view().applied()).isEqualTo(leaders.zxid);
     }
 
+    /** The operator may need that file to recover what an unsafe recovery has lost. */
+    @Test
+    void stateFileThatIsKeptBesideASnapshotGetsItsLastChangesFirst() {
+        StateHarness leaders = new StateHarness();
+        leaders.open();
+        leaders.open();
+        peer.drain(asks("a"));
+        peer.broadcastEmits(
+                peer.deliverOldest(),
+                new Effect.InstallSnapshot(9, "state", leaders.zxid, leaders.state.digest(), true));
+        List<ReplicaEffect> effects = new ArrayList<>();
+        peer.replica.handle(
+                new ReplicaInput.StateFetched(
+                        new Input.SnapshotFetched(9, "state", leaders.zxid, 0, leaders.state.digest()), leaders.state),
+                0,
+                effects);
+
+        assertThat(effects)
+                .<Class<?>>extracting(Object::getClass)
+                .containsSubsequence(
+                        ReplicaEffect.Reply.class, ReplicaEffect.FlushRows.class, ReplicaEffect.StateTransfer.class);
+    }
+
     /** A write without a session, which could execute twice if it were resubmitted. */
     private static ReplicaInput asks(String name) {
         return asksWith(name, new byte[0]);

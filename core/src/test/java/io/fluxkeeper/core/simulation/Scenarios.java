@@ -27,9 +27,9 @@ record Scenarios(long baseSeed, Set<Scenario> all) {
     /** With {@link Scenario#BLOBS}, the base seeds from here up to the first scenario's range end with {@link FillingDisks}. */
     static final long FIRST_FILLING_SEED = 300_000;
 
-    private static final int WORKLOAD_ONE_IN = 3;
+    static final long FIRST_RETURNING_SEED = 3_500_000;
 
-    private static final long FIRST_RETURNING_SEED = 3_500_000;
+    private static final int WORKLOAD_ONE_IN = 3;
 
     Scenarios {
         all = Collections.unmodifiableSet(all);

@@ -33,7 +33,7 @@ class ScenariosTest {
                 .containsOnly(2L, 3L);
     }
 
-    /** Regression seeds and mutants depend on these. */
+    /** The mutants and their recorded seeds depend on these. */
     @ParameterizedTest
     @CsvSource({
         "399999, 399999, ''",

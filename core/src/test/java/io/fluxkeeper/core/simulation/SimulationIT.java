@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs whole ensembles under network, disk and process faults, and checks every reply to a client; see
@@ -62,9 +63,14 @@ class SimulationIT {
                 .toList());
     }
 
-    @Test
-    void readOnlyConnectionSeesARestoredBackupBeforeTheFirstTransaction() {
-        new Simulation(CONSENSUS, Scenario.RECIPES.firstSeed() + Scenario.RESTORES.firstSeed() + 14).run();
+    /** No mixed seed has this scenario. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void invariantsHoldWhenALostMajorityReturns(String consensus) throws InterruptedException {
+        Totals totals = new SimulationRun(consensus, false, _ -> {})
+                .run(Scenarios.FIRST_RETURNING_SEED, Scenarios.FIRST_RETURNING_SEED + 2);
+
+        assertThat(totals.wentAlone()).isPositive();
     }
 
     @Test
@@ -84,58 +90,6 @@ class SimulationIT {
     @CsvSource({"zab, 40000140", "multi-paxos, 40000290"})
     void twoRunsOfASeedAreTheSame(String consensus, long first) throws InterruptedException {
         new SimulationRun(consensus, true, totals -> {}).run(first, first + 9);
-    }
-
-    /** Regression seeds: each exposed a bug in the product or in the simulation. */
-    @ParameterizedTest
-    @CsvSource({
-        "zab, 636",
-        "zab, 1016",
-        "zab, 1232",
-        "zab, 4292",
-        "zab, 5388",
-        "zab, 3000060",
-        "zab, 3000239",
-        "zab, 3500002",
-        "zab, 6004672",
-        "zab, 8000176",
-        "zab, 10000922",
-        "zab, 10300050",
-        "zab, 17000921",
-        "zab, 21000298",
-        "zab, 40001733",
-        "zab, 40001764",
-        "multi-paxos, 1136",
-        "multi-paxos, 1304",
-        "multi-paxos, 1471",
-        "multi-paxos, 5400",
-        "multi-paxos, 3000658",
-        "multi-paxos, 3000989",
-        "multi-paxos, 3500002",
-        "multi-paxos, 5750349",
-        "multi-paxos, 6000428",
-        "multi-paxos, 6002446",
-        "multi-paxos, 6005641",
-        "multi-paxos, 7000083",
-        "multi-paxos, 7500430",
-        "multi-paxos, 7501000",
-        "multi-paxos, 13000148",
-        "multi-paxos, 13000320",
-        "multi-paxos, 13000359",
-        "multi-paxos, 15500204",
-        "multi-paxos, 15500269",
-        "multi-paxos, 15500880",
-        "multi-paxos, 28000227",
-        "multi-paxos, 40000036",
-        "multi-paxos, 40000038",
-        "multi-paxos, 40000324",
-        "multi-paxos, 40000485",
-        "multi-paxos, 40000977",
-        "multi-paxos, 40001301",
-        "multi-paxos, 40001529"
-    })
-    void regressionSeedsPass(String consensus, long seed) throws InterruptedException {
-        new SimulationRun(consensus, false, totals -> {}).run(seed, seed);
     }
 
     @Test

@@ -124,7 +124,6 @@ record SimulationOptions(
                         random.nextInt(3) == 0 || shortLogs ? 30 : 10_000,
                         random.nextInt(4) == 0 ? 6 : 10_000),
                 random.nextInt(4) == 3 ? 1 + random.nextInt(12) : 0,
-                // No regression seed in SimulationIT draws 7 or 3 here, so these options do not affect those runs.
                 random.nextInt(8) == 7 ? 1 + random.nextInt(12) : 0,
                 random.nextInt(8) == 3 ? 20 + random.nextInt(180) : 0,
                 random.nextInt(4) == 0,

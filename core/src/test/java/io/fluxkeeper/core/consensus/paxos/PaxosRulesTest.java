@@ -421,6 +421,21 @@ class PaxosRulesTest {
                 .hasMessageContaining("this peer's decided log differs from the leader's at or before 0:1");
     }
 
+    /** After an unsafe recovery, a peer without a vote can join before the leader has decided enough to see the difference. */
+    @Test
+    void aDecisionOfAnotherValueMakesAPeerWithoutAVoteJoinAgain() {
+        PaxosScript peer = PaxosScript.learner(1, B1);
+        peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
+        PaxosFollowerSession session = peer.last(PaxosMessage.Join.class).session();
+        peer.receive(TWO, new PaxosMessage.Accept(session, Zxid.ZERO, List.of(BroadcastCluster.bytes("a"))));
+
+        peer.receive(TWO, new PaxosMessage.Decided(session, slot(1), 12345, true));
+
+        assertThat(peer.host.traced(Effect.Disconnect.class))
+                .extracting(Effect.Disconnect::reason)
+                .containsExactly("this peer's log differs from the leader's at or before 0:1");
+    }
+
     @Test
     void voteOfAnOlderBallotIsNotMistakenForTheChosenValue() {
         PaxosLog log = new PaxosLog(

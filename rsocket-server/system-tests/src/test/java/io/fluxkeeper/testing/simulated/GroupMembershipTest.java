@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.recipe.member.Group;
@@ -121,6 +122,23 @@ class GroupMembershipTest {
             process.expireSession();
 
             assertThat(settledData(ensemble, client)).containsExactly("small");
+        });
+    }
+
+    @Test
+    void aJoinFailsAsClosedIfItsClientIsClosedBetweenTwoSessions() {
+        simulate((ensemble, _) -> {
+            SimulatedProcess process = ensemble.start("a", _ -> Mono.never());
+            FluxkeeperClient client = process.client();
+            process.cutOff();
+            ensemble.runFor(client.sessionTimeout().multipliedBy(2));
+            process.reconnect();
+
+            assertThatThrownBy(() -> ensemble.await(client.sessionEvents()
+                            .ofType(SessionEvent.Lost.class)
+                            .next()
+                            .flatMap(_ -> Mono.when(GROUP.join(client, "a", null), client.close()))))
+                    .isInstanceOf(ClientClosedException.class);
         });
     }
 
