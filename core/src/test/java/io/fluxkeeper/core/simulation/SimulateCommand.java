@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.fluxkeeper.core.simulation.SimulationRun.Totals;
 import io.fluxkeeper.core.simulation.mutant.MutantRun;
+import io.fluxkeeper.core.simulation.mutant.SeedSearch;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +16,8 @@ import org.junit.jupiter.api.Timeout;
 /**
  * The entry point of {@code mvn -q -B -pl core -am verify -Psimulate}. {@code -Dsim.seeds=N} runs N seeds, starting at
  * 1 or at each number of {@code -Dsim.from=A,B}. {@code -Dsim.seed=N} runs one seed and prints its trace.
- * {@code -Dsim.mutants} runs {@code all} mutants, or those whose name contains the given text. {@code -Dsim.consensus}
- * selects the algorithm: Zab by default, {@code paxos} for Multi-Paxos.
+ * {@code -Dsim.mutants} runs the mutants that {@link SeedSearch} selects. {@code -Dsim.consensus} selects the algorithm:
+ * Zab by default, {@code paxos} for Multi-Paxos.
  */
 @Timeout(value = 7, unit = TimeUnit.DAYS)
 class SimulateCommand {
@@ -28,10 +29,9 @@ class SimulateCommand {
 
     @Test
     void simulate() throws InterruptedException {
-        String mutants = System.getProperty("sim.mutants");
         Long seed = Long.getLong("sim.seed");
-        if (mutants != null) {
-            mutants(mutants);
+        if (System.getProperty("sim.mutants") != null) {
+            mutants();
         } else if (seed != null) {
             out.println(new Simulation(consensus, seed, true, out::println).run());
         } else {
@@ -65,13 +65,10 @@ class SimulateCommand {
         }
     }
 
-    private void mutants(String wanted) throws InterruptedException {
-        out.println("| mutant | caught by | at seed |");
-        out.println("|---|---|---|");
-        List<MutantRun.Outcome> outcomes =
-                MutantRun.run(consensus, wanted, Long.getLong("sim.seeds", 2_000), out::println);
-        long caught = outcomes.stream().filter(MutantRun.Outcome::isCaught).count();
+    private void mutants() throws InterruptedException {
+        List<SeedSearch.Outcome> outcomes = MutantRun.run(consensus, SeedSearch.fromProperties(), out::println);
+        long caught = outcomes.stream().filter(SeedSearch.Outcome::isCaught).count();
         out.println("mutants: caught=" + caught + " of " + outcomes.size());
-        assertThat(outcomes).isNotEmpty().allMatch(MutantRun.Outcome::isCaught);
+        assertThat(outcomes).allMatch(SeedSearch.Outcome::isCaught);
     }
 }

@@ -29,11 +29,14 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, List.of(checkers.split(", ")), List.of(new Edit(file, find, replacement)), 1);
     }
 
-    /** Returns this mutant with the replica's own invariant checks disabled. */
-    Mutant withoutInvariants() {
+    /** If the replica's own checks may notice this bug, disables them: a checker of the simulation must notice it too. */
+    Mutant unmasked() {
+        if (!checkers.contains(REPLICA)) {
+            return this;
+        }
         List<String> others = new ArrayList<>(checkers);
         others.remove(REPLICA);
-        return new Mutant(name + ", and the replica's own checks off", List.copyOf(others), edits, firstSeed)
+        return new Mutant(name, List.copyOf(others), edits, firstSeed)
                 .and("Invariant", "if (!condition) {", "if (false) {")
                 .and("journal/FileJournal", "if (!follows || !entry.zxid().isAfter(state.last())) {", "if (false) {")
                 .and("session/ReplyTable", MISSING_REPLY, "return new byte[0];");

@@ -36,9 +36,7 @@ final class MutantLoader extends ClassLoader {
         this.changed = changed;
     }
 
-    /**
-     * Returns a function from algorithm name and seed to the failing checker and its message, or to null if none fails.
-     */
+    /** Returns a function from algorithm name and seed to the failing checker, or to null if none fails. */
     static BiFunction<String, Long, String> probe(Mutant mutant) {
         return probe(mutant, "simulation.SeedProbe");
     }

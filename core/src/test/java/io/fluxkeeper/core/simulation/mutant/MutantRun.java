@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.simulation.mutant;
 
+import io.fluxkeeper.core.simulation.SeedProbe;
+import io.fluxkeeper.core.simulation.mutant.SeedSearch.Outcome;
+import io.fluxkeeper.core.simulation.mutant.SeedSearch.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -8,45 +11,39 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks for the first seed that catches each mutant. */
+/** Runs the simulation's mutants in this JVM, one on each processor. */
 public final class MutantRun {
-    /** @param seed the seed that caught the mutant; 0 if none did */
-    public record Outcome(Mutant mutant, long seed, String checker, String sentence) {
-        public boolean isCaught() {
-            return mutant.checkers().contains(checker);
-        }
+    static final String ZAB = "zab";
+    static final String MULTI_PAXOS = "multi-paxos";
 
-        /** A row of the table that the run prints. */
-        @Override
-        public String toString() {
-            return "| " + mutant.name() + " | " + (seed == 0 ? "not caught" : checker) + " | " + seed + " |";
-        }
-    }
+    private static final int SEEDS_MAX = 2_000;
 
     private MutantRun() {}
 
-    /**
-     * @param wanted {@code all}, or name fragments separated by {@code ;}
-     * @param progress receives each outcome immediately
-     */
-    public static List<Outcome> run(String consensus, String wanted, long seeds, Consumer<Outcome> progress)
+    static List<Mutant> mutantsOf(String simulation) {
+        return simulation.equals(ZAB) ? Mutants.ALL : PaxosMutants.ALL;
+    }
+
+    /** @param progress receives each outcome as soon as it is known */
+    public static List<Outcome> run(String consensus, SeedSearch search, Consumer<Outcome> progress)
             throws InterruptedException {
+        String simulation = consensus.equals(ZAB) ? ZAB : MULTI_PAXOS;
         ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         try {
-            List<Future<List<Outcome>>> running = new ArrayList<>();
-            for (Mutant mutant : consensus.equals("zab") ? Mutants.ALL : PaxosMutants.ALL) {
-                if (wanted.equals("all") || Stream.of(wanted.split(";")).anyMatch(mutant.name()::contains)) {
-                    running.add(threads.submit(() -> runAlsoUnmasked(consensus, mutant, seeds)));
-                }
-            }
+            List<Future<Outcome>> running = mutantsOf(simulation).stream()
+                    .filter(mutant -> search.wants(simulation, mutant.name()))
+                    .map(mutant -> threads.submit(() -> {
+                        Outcome outcome = run(simulation, mutant.unmasked(), search);
+                        progress.accept(outcome);
+                        return outcome;
+                    }))
+                    .toList();
             List<Outcome> outcomes = new ArrayList<>();
-            for (Future<List<Outcome>> each : running) {
-                each.get().forEach(progress);
-                outcomes.addAll(each.get());
+            for (Future<Outcome> each : running) {
+                outcomes.add(each.get());
             }
             return outcomes;
         } catch (ExecutionException e) {
@@ -56,25 +53,11 @@ public final class MutantRun {
         }
     }
 
-    /** If the replica's own checks catch a mutant, reruns it without them: an external checker must catch it too. */
-    private static List<Outcome> runAlsoUnmasked(String consensus, Mutant mutant, long seeds) {
-        Outcome outcome = run(consensus, mutant, seeds);
-        return outcome.checker().equals(Mutant.REPLICA)
-                ? List.of(outcome, run(consensus, mutant.withoutInvariants(), seeds))
-                : List.of(outcome);
-    }
-
-    /** Runs seeds until one of the mutant's checkers reports it. Another checker may see a side effect at an earlier seed. */
-    static Outcome run(String consensus, Mutant mutant, long seeds) {
-        BiFunction<String, Long, @Nullable String> probe = MutantLoader.probe(mutant);
-        Outcome outcome = new Outcome(mutant, 0, "", "");
-        for (long seed = mutant.firstSeed(); seed < mutant.firstSeed() + seeds && !outcome.isCaught(); seed++) {
-            String caught = probe.apply(consensus, seed);
-            if (caught != null) {
-                int end = caught.indexOf('\n');
-                outcome = new Outcome(mutant, seed, caught.substring(0, end), caught.substring(end + 1));
-            }
-        }
-        return outcome;
+    private static Outcome run(String simulation, Mutant mutant, SeedSearch search) {
+        BiFunction<String, Long, @Nullable String> mutated = MutantLoader.probe(mutant);
+        return search.run(
+                new Target(simulation, mutant.name(), mutant.checkers(), mutant.firstSeed(), SEEDS_MAX),
+                seed -> mutated.apply(simulation, seed),
+                seed -> new SeedProbe().apply(simulation, seed));
     }
 }

@@ -64,15 +64,19 @@ public final class ClientChaos {
         this.faults = new LastingFaults(ensemble, watchers.keySet());
     }
 
-    /** Odd seeds use Zab, and even ones Multi-Paxos. Every third seed starts with peers of an older semantics version. */
-    public static void run(int firstSeed, int seeds) {
+    static void run(int firstSeed, int seeds) {
         Long replayed = Long.getLong(Simulation.SEED_PROPERTY);
         (replayed == null ? LongStream.range(firstSeed, firstSeed + seeds) : LongStream.of(replayed))
-                .forEach(seed -> Simulation.peers(3)
-                        .consensus(seed % 2 == 1 ? Algorithm.ZAB : Algorithm.MULTI_PAXOS)
-                        .semanticsVersion(seed % 3 == 0 ? SemanticsVersion.known() - 1 : SemanticsVersion.known())
-                        .seed(seed)
-                        .run(ensemble -> new ClientChaos(ensemble).play()));
+                .forEach(ClientChaos::runSeed);
+    }
+
+    /** Odd seeds use Zab, and even ones Multi-Paxos. Every third seed starts with peers of an older semantics version. */
+    public static void runSeed(long seed) {
+        Simulation.peers(3)
+                .consensus(seed % 2 == 1 ? Algorithm.ZAB : Algorithm.MULTI_PAXOS)
+                .semanticsVersion(seed % 3 == 0 ? SemanticsVersion.known() - 1 : SemanticsVersion.known())
+                .seed(seed)
+                .run(ensemble -> new ClientChaos(ensemble).play());
     }
 
     private void play() {

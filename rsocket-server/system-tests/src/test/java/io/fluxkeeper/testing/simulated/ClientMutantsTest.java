@@ -2,12 +2,15 @@ package io.fluxkeeper.testing.simulated;
 
 import static io.fluxkeeper.testing.simulated.SourceMutant.CLIENT;
 import static io.fluxkeeper.testing.simulated.SourceMutant.CORE;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.simulation.mutant.SeedTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,11 +58,23 @@ class ClientMutantsTest {
         mutant.requireApplies();
     }
 
+    @Test
+    void theTableOfSeedsHasOneRowForEachMutant() {
+        assertThat(SeedTable.RECORDED.mutantsOf(ClientChaos.class.getSimpleName()))
+                .as("the rows of mutant-seeds.txt")
+                .containsExactlyInAnyOrderElementsOf(
+                        mutants().map(SourceMutant::bug).toList());
+    }
+
+    static Stream<SourceMutant> wanted() {
+        return mutants().filter(mutant -> mutant.isWantedIn(ClientChaos.class));
+    }
+
     @Tag("long")
-    @ParameterizedTest
-    @MethodSource("mutants")
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("wanted")
     @Timeout(900)
-    void theSimulationNoticesTheBug(SourceMutant mutant, @TempDir Path classes) throws Exception {
-        mutant.requireNoticed(classes, ClientChaos.class, 1, SEEDS_MAX);
+    void theSimulationNoticesTheBug(SourceMutant mutant, @TempDir Path classes) throws IOException {
+        mutant.requireCaught(classes, ClientChaos.class, SEEDS_MAX);
     }
 }

@@ -31,7 +31,6 @@ import io.fluxkeeper.client.recipe.queue.SharedQueue;
 import io.fluxkeeper.client.recipe.task.Task;
 import io.fluxkeeper.client.recipe.task.TaskOutcome;
 import io.fluxkeeper.client.recipe.task.Tasks;
-import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -47,7 +46,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -131,29 +129,25 @@ public final class RecipeChaos {
         return options.authenticate("digest", "team:secret");
     }
 
-    public static void run(int semanticsVersion, int seeds) {
+    static void run(int seeds) {
         Long replayed = Long.getLong(Simulation.SEED_PROPERTY);
-        (replayed == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(replayed))
-                .forEach(seed -> runSeed(semanticsVersion, seed));
+        (replayed == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(replayed)).forEach(RecipeChaos::runSeed);
     }
 
     /** Odd seeds use Zab, and even ones Multi-Paxos. */
-    static void runSeed(int semanticsVersion, long seed) {
+    public static void runSeed(long seed) {
         Simulation.peers(3)
                 .consensus(seed % 2 == 1 ? Algorithm.ZAB : Algorithm.MULTI_PAXOS)
-                .semanticsVersion(semanticsVersion)
                 .seed(seed)
-                .run(ensemble -> new RecipeChaos(ensemble).play(semanticsVersion));
+                .run(ensemble -> new RecipeChaos(ensemble).play());
     }
 
     private static Tasks<Integer, Integer> run(String path) {
         return Tasks.of(path, Integer.class, Integer.class).retryDelay(ofMillis(100));
     }
 
-    private void play(int semanticsVersion) {
-        if (semanticsVersion >= SemanticsVersion.QUOTAS) {
-            restrict(semanticsVersion);
-        }
+    private void play() {
+        restrict();
         ensemble.await(observer.at("/done")
                 .put(null)
                 .then(squares.submit(
@@ -172,34 +166,27 @@ public final class RecipeChaos {
         });
         ensemble.troubleFor(TROUBLE);
         phase = Phase.FINISH;
-        if (semanticsVersion >= SemanticsVersion.QUOTAS) {
-            ensemble.await(observer.admin().deleteQuota("/tenant"));
-        }
+        ensemble.await(observer.admin().deleteQuota("/tenant"));
         ensemble.runFor(ofSeconds(8));
         checkNothingIsLost();
         phase = Phase.HANG;
         checkEveryWorkerIsBusy();
-        if (semanticsVersion >= SemanticsVersion.INHERITED_ACLS) {
-            checkNothingIsOpen();
-        }
+        checkNothingIsOpen();
         stopped = true;
         ensemble.runUntil(() -> processes.values().stream().allMatch(SimulatedProcess::isDone));
-        // On an older ensemble, a killed client cannot delete its lock directories.
-        Predicate<Znode> unusedPath = znode -> semanticsVersion >= SemanticsVersion.RECIPES
-                && znode.path().value().startsWith("/locks/");
         expect(
                 NOTHING_LEFT,
                 List.of(),
                 () -> ensemble.await(observer.at("/")
                         .subtree()
-                        .filter(unusedPath.or(
-                                znode -> !znode.stat().ephemeralOwner().equals(SessionId.NONE)))
+                        .filter(znode -> znode.path().value().startsWith("/locks/")
+                                || !znode.stat().ephemeralOwner().equals(SessionId.NONE))
                         .map(Znode::path)
                         .collectList()));
         assertThat(owners.rejectedFences()).isPositive();
     }
 
-    private void restrict(int semanticsVersion) {
+    private void restrict() {
         ensemble.runFor(ofSeconds(2)); // a new ensemble serves shortly before it has its semantics version
         List<Acl> closed = List.of(new Acl(Acl.ALL, new Identity("auth", "")));
         for (String path : List.of("/queue", "/squares", "/parts", "/parts/grants")) {
@@ -209,12 +196,10 @@ public final class RecipeChaos {
         // These quotas replace some of the usual behaviour, so only some runs have them.
         if (ensemble.seed() % 3 == 0) {
             ensemble.await(Jobs.limit(observer, "/parts/grants", NAMES.size() + 1));
-            if (semanticsVersion >= SemanticsVersion.QUEUE_PROGRESS) {
-                ensemble.await(Jobs.limit(observer, "/queue/ready", ALL_SLOTS + 2)
-                        .then(Jobs.limit(observer, "/queue/consumers", 1)));
-                List.of("/queue/ready", "/queue/consumers")
-                        .forEach(path -> ensemble.await(observer.at(path).setAcl(closed)));
-            }
+            ensemble.await(Jobs.limit(observer, "/queue/ready", ALL_SLOTS + 2)
+                    .then(Jobs.limit(observer, "/queue/consumers", 1)));
+            List.of("/queue/ready", "/queue/consumers")
+                    .forEach(path -> ensemble.await(observer.at(path).setAcl(closed)));
         }
     }
 

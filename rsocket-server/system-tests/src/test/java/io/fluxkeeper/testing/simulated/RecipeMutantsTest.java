@@ -2,12 +2,14 @@ package io.fluxkeeper.testing.simulated;
 
 import static io.fluxkeeper.testing.simulated.SourceMutant.CLIENT;
 import static io.fluxkeeper.testing.simulated.SourceMutant.CORE;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.simulation.mutant.SeedTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,11 +71,23 @@ class RecipeMutantsTest {
         mutant.requireApplies();
     }
 
+    @Test
+    void theTableOfSeedsHasOneRowForEachMutant() {
+        assertThat(SeedTable.RECORDED.mutantsOf(RecipeChaos.class.getSimpleName()))
+                .as("the rows of mutant-seeds.txt")
+                .containsExactlyInAnyOrderElementsOf(
+                        mutants().map(SourceMutant::bug).toList());
+    }
+
+    static Stream<SourceMutant> wanted() {
+        return mutants().filter(mutant -> mutant.isWantedIn(RecipeChaos.class));
+    }
+
     @Tag("long")
-    @ParameterizedTest
-    @MethodSource("mutants")
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("wanted")
     @Timeout(900)
-    void theSimulationNoticesTheBug(SourceMutant mutant, @TempDir Path classes) throws Exception {
-        mutant.requireNoticed(classes, RecipeChaos.class, SemanticsVersion.RECIPES, SEEDS_MAX);
+    void theSimulationNoticesTheBug(SourceMutant mutant, @TempDir Path classes) throws IOException {
+        mutant.requireCaught(classes, RecipeChaos.class, SEEDS_MAX);
     }
 }

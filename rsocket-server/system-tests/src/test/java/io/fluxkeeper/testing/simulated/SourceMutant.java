@@ -1,13 +1,12 @@
 package io.fluxkeeper.testing.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.simulation.mutant.SeedSearch;
 import io.fluxkeeper.core.simulation.mutant.SourceEdit;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deliberate bug in the service or the client.
@@ -26,6 +26,8 @@ record SourceMutant(String bug, String check, List<Edit> edits) {
 
     static final String CORE = "../core/src/main/java/io/fluxkeeper/core/";
     static final String CLIENT = "../reactive-client/src/main/java/io/fluxkeeper/client/";
+
+    private static final int MESSAGE_CHARS_MAX = 80;
 
     record Edit(String file, String find, String replacement) {
         Path path() {
@@ -47,8 +49,24 @@ record SourceMutant(String bug, String check, List<Edit> edits) {
         return SourceEdit.replace(bug, Files.readString(edit.path()), edit.find(), edit.replacement());
     }
 
-    /** Compiles the mutant into {@code classes}, and expects the check to fail in the scenario's static {@code run(option, seeds)}. */
-    void requireNoticed(Path classes, Class<?> scenario, int option, int seeds) throws Exception {
+    /**
+     * Compiles the mutant into {@code classes}, and requires a seed for which the check fails.
+     *
+     * @param scenario has a public static {@code runSeed(long)}; its simple name is the simulation's in the table of seeds
+     */
+    void requireCaught(Path classes, Class<?> scenario, int seeds) throws IOException {
+        try (URLClassLoader mutated = compile(classes)) {
+            SeedSearch.Outcome outcome = SeedSearch.fromProperties()
+                    .run(
+                            new SeedSearch.Target(scenario.getSimpleName(), bug, List.of(check), 1, seeds),
+                            seed -> failedCheck(mutated, scenario, seed),
+                            seed -> failedCheck(scenario.getClassLoader(), scenario, seed));
+            System.out.println(outcome);
+            assertThat(outcome).matches(SeedSearch.Outcome::isCaught);
+        }
+    }
+
+    private URLClassLoader compile(Path classes) throws IOException {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", classPath, "-d", classes.toString()));
@@ -63,20 +81,36 @@ record SourceMutant(String bug, String check, List<Edit> edits) {
         for (String entry : classPath.split(File.pathSeparator, -1)) {
             urls.add(Path.of(entry).toUri().toURL());
         }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    /** Returns {@link #check} if that fails, the start of the message of any other failure, or null if the seed passes. */
+    private @Nullable String failedCheck(ClassLoader loader, Class<?> scenario, long seed) {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        try (URLClassLoader mutated =
-                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            Thread.currentThread().setContextClassLoader(mutated);
-            Method run = mutated.loadClass(scenario.getName()).getMethod("run", int.class, int.class);
-            assertThatThrownBy(() -> run.invoke(null, option, seeds))
-                    .isInstanceOf(InvocationTargetException.class)
-                    .satisfies(failed -> System.out.println(bug + ": "
-                            + failed.getCause().toString().lines().findFirst().orElseThrow()))
-                    .rootCause()
-                    .hasMessageContaining(check);
+        Thread.currentThread().setContextClassLoader(loader);
+        try {
+            loader.loadClass(scenario.getName())
+                    .getMethod("runSeed", long.class)
+                    .invoke(null, seed);
+            return null;
+        } catch (InvocationTargetException failed) {
+            Throwable root = failed;
+            while (root.getCause() != null) {
+                root = root.getCause();
+            }
+            String message = root.toString().replaceAll("\\s+", " ");
+            return message.contains(check)
+                    ? check
+                    : message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
+    }
+
+    boolean isWantedIn(Class<?> scenario) {
+        return SeedSearch.fromProperties().wants(scenario.getSimpleName(), bug);
     }
 
     @Override
