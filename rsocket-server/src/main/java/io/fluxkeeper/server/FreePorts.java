@@ -6,29 +6,29 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds ports for peers that must know each other's addresses before they start, and keep them across restarts. The
  * ports are below the ephemeral range (32768 and up on Linux, 49152 and up elsewhere), so that an outgoing connection
  * cannot take one while its peer is down. To avoid collisions between test JVMs, each process claims a separate block
- * of ports, as long as a block is free. It allocates the block's ports in turn, so that it reuses them late: a client
+ * of ports, as long as a block is free. It allocates ports in turn, so that it reuses them late: a client
  * that outlives its ensemble keeps dialling the released ports.
  */
 final class FreePorts {
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_000;
     private static final int BLOCK = 2_125;
+
+    /** A prime, so that the turns visit every port. It spreads the ports of a process without a block over all blocks. */
+    private static final int STRIDE = 7_919;
+
     /** The ports that this process has allocated. Synchronize on this set to access it. */
     private static final Set<Integer> IN_USE = new HashSet<>();
 
@@ -38,22 +38,28 @@ final class FreePorts {
      */
     private static @Nullable Socket claim;
 
-    /** The offsets of the ports in a block, the least recently tried first. Guarded by {@link #IN_USE}. */
-    private static final Queue<Integer> OFFSETS = shuffledOffsets();
+    /** Whether this process has looked for a free block. Guarded by {@link #IN_USE}. */
+    private static boolean searched;
+
+    /**
+     * Counts the ports that were tried. It starts at random, so that a process does not begin with the ports that the
+     * block's last owner used first.
+     */
+    private static final AtomicLong TURN =
+            new AtomicLong(ThreadLocalRandom.current().nextInt(HIGHEST));
 
     private FreePorts() {}
 
     /** @throws IOException if there are not enough free ports */
     static List<Integer> allocate(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
-        RandomGenerator random = new SplittableRandom(); // the default needs jdk.random, which some runtimes lack
         int block = claimBlock();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == BLOCK) {
                 release(ports);
                 throw new IOException("no free ports between " + LOWEST + " and " + HIGHEST);
             }
-            int port = block < 0 ? random.nextInt(LOWEST, HIGHEST) : block + nextOffset();
+            int port = port(block, TURN.getAndIncrement());
             if (reserve(port)) {
                 ports.add(port);
             }
@@ -67,10 +73,10 @@ final class FreePorts {
         }
     }
 
-    /** Returns the first port of this process's block, or -1 while other processes hold all blocks. */
+    /** Returns the first port of this process's block, or -1 if other processes held all blocks at the first call. */
     private static int claimBlock() throws IOException {
         synchronized (IN_USE) {
-            for (int first = LOWEST; claim == null && first < HIGHEST; first += BLOCK) {
+            for (int first = LOWEST; !searched && claim == null && first < HIGHEST; first += BLOCK) {
                 Socket socket = new Socket();
                 try {
                     socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), first));
@@ -79,24 +85,16 @@ final class FreePorts {
                     socket.close();
                 }
             }
+            searched = true;
             return claim == null ? -1 : claim.getLocalPort();
         }
     }
 
-    /** The order is random, so that a process does not begin with the ports that the block's last owner used first. */
-    private static Queue<Integer> shuffledOffsets() {
-        List<Integer> offsets =
-                new ArrayList<>(IntStream.range(1, BLOCK).boxed().toList());
-        Collections.shuffle(offsets);
-        return new ArrayDeque<>(offsets);
-    }
-
-    private static int nextOffset() {
-        synchronized (IN_USE) {
-            int offset = OFFSETS.remove();
-            OFFSETS.add(offset);
-            return offset;
-        }
+    /** Returns the port to try in this turn: one of the block, or without a block one of the whole range. */
+    static int port(int block, long turn) {
+        return block < 0
+                ? LOWEST + Math.floorMod(turn * STRIDE, HIGHEST - LOWEST)
+                : block + 1 + Math.floorMod(turn * STRIDE, BLOCK - 1);
     }
 
     private static boolean reserve(int port) {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FreePortsTest {
     private static final int PORTS_PER_ENSEMBLE = 6;
@@ -20,7 +23,18 @@ class FreePortsTest {
             FreePorts.release(ports);
         }
 
-        assertThat(allocated).as("the ports of a JVM that found a free block").doesNotHaveDuplicates();
+        assertThat(allocated).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17125, 17126, 19249", "-1, 15000, 31999"})
+    void everyPortHasItsTurnWithOrWithoutABlock(int block, int first, int last) {
+        int[] turns = IntStream.rangeClosed(0, last - first)
+                .map(turn -> FreePorts.port(block, turn))
+                .sorted()
+                .toArray();
+
+        assertThat(turns).isEqualTo(IntStream.rangeClosed(first, last).toArray());
     }
 
     @Test
