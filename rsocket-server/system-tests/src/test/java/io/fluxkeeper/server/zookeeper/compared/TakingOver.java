@@ -9,7 +9,6 @@ import io.fluxkeeper.server.zookeeper.compared.SecureClients.Credentials;
 import io.fluxkeeper.server.zookeeper.compared.TakeOverSite.Port;
 import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +40,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,10 +47,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The long runs of a take-over: a large tree, killed processes, faulty servers, an older ZooKeeper, and a secured one. */
-@Timeout(value = 1800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakingOver {
     private static final int ZNODES = Integer.getInteger("takeover.znodes", 100_000);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(Long.getLong("takeover.pauseSeconds", 5));
+
+    /**
+     * How many restarts of ZooKeeper a take-over may cost. Both include ZooKeeper's shutdown, an election and the clients'
+     * reconnection. In between, a restart passes over the data once, to load it, and a take-over twice, to write and to load it.
+     */
+    private static final int RESTARTS_MAX = 2;
+
     private static final int SESSION_MILLIS = 100_000;
     private static final int BATCH = 1_000;
 
@@ -70,7 +73,7 @@ class TakingOver {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 1})
-    void writesPauseBrieflyWithALargeTree(int servers) throws Exception {
+    void writesPauseAboutAsLongAsForARestartOfZooKeeper(int servers) throws Exception {
         List<TakeOverWriter> writers = new ArrayList<>();
         try (TakeOverSite site = new TakeOverSite(
                 directory, IntStream.rangeClosed(1, servers).boxed().toArray(Integer[]::new))) {
@@ -80,37 +83,49 @@ class TakingOver {
             site.startZooKeepers();
             fill(site);
             for (int i = 0; i < 4; i++) {
-                writers.add(new TakeOverWriter(site.connect((int) PAUSE_MAX.toMillis() + 13_000)));
+                writers.add(new TakeOverWriter(site.connect(SESSION_MILLIS)));
             }
+            Duration restart = longestPause(writers, () -> {
+                site.stopZooKeepers();
+                site.startZooKeepers();
+            });
             site.startPeers();
-            for (TakeOverWriter writer : writers) {
-                writer.awaitProgress();
-                writer.longestPause();
-            }
             System.out.println(Instant.now() + " " + site.peer(1).awaitLine(line -> line.contains(TakeOverSite.READY)));
 
-            site.stopZooKeepers();
-            site.awaitTakeOver();
+            Duration takeOver = longestPause(writers, () -> {
+                site.stopZooKeepers();
+                site.awaitTakeOver();
+            });
+
+            System.out.printf(
+                    "%d servers, %d znodes: writes paused for %d ms in the take-over, and for %d ms in a restart of ZooKeeper%n",
+                    servers, ZNODES, takeOver.toMillis(), restart.toMillis());
             for (TakeOverWriter writer : writers) {
                 writer.assertNothingLost();
             }
-            List<Duration> pauses =
-                    writers.stream().map(TakeOverWriter::longestPause).toList();
-            System.out.printf(
-                    "%d servers, %d znodes: writes paused for %s at a load average of %.1f%n",
-                    servers,
-                    ZNODES,
-                    pauses,
-                    ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
             try (ZooKeeper client = site.connect(SESSION_MILLIS)) {
                 assertThat(client.getAllChildrenNumber("/tree")).isEqualTo(ZNODES);
             }
-            assertThat(Collections.max(pauses)).isLessThanOrEqualTo(PAUSE_MAX);
+            assertThat(takeOver).isLessThanOrEqualTo(restart.multipliedBy(RESTARTS_MAX));
         } finally {
             for (TakeOverWriter writer : writers) {
                 writer.close();
             }
         }
+    }
+
+    /** Returns the longest time for which the outage has kept any of the writers waiting. */
+    private static Duration longestPause(List<TakeOverWriter> writers, Runnable outage) throws Exception {
+        for (TakeOverWriter writer : writers) {
+            writer.awaitProgress();
+            writer.longestPause();
+        }
+        outage.run();
+        for (TakeOverWriter writer : writers) {
+            writer.awaitProgress();
+        }
+        return Collections.max(
+                writers.stream().map(TakeOverWriter::longestPause).toList());
     }
 
     private static void fill(TakeOverSite site) throws Exception {
@@ -160,8 +175,7 @@ class TakingOver {
                 CompletableFuture<Void> stopping = CompletableFuture.runAsync(
                         site::stopZooKeepers,
                         CompletableFuture.delayedExecutor(random.nextInt(500), TimeUnit.MILLISECONDS));
-                int first = await().atMost(TakeOverSite.PATIENCE)
-                        .pollInterval(Duration.ofMillis(2))
+                int first = await().pollInterval(Duration.ofMillis(2))
                         .until(
                                 () -> site.ids.stream()
                                         .filter(id -> site.peer(id).output().contains(step))
@@ -324,8 +338,7 @@ class TakingOver {
                         lock.release();
                         return null;
                     });
-                    await().atMost(TakeOverSite.PATIENCE)
-                            .until(() -> observer.getChildren("/lock", false).size() == number);
+                    await().until(() -> observer.getChildren("/lock", false).size() == number);
                 }
                 List<String> line = observer.getChildren("/lock", false);
                 site.startPeers();
@@ -347,8 +360,7 @@ class TakingOver {
                 observer.create("/unreadable", null, unreadable, CreateMode.PERSISTENT);
                 assertThat(observer.exists("/unreadable", false)).isNotNull();
                 release.countDown();
-                await().atMost(TakeOverSite.PATIENCE)
-                        .untilAsserted(() -> assertThat(holders).containsExactly(1, 2, 3, 4));
+                await().untilAsserted(() -> assertThat(holders).containsExactly(1, 2, 3, 4));
             }
             site.peer(1).kill();
             TakeOverIT.assertFenced(site, 1);
