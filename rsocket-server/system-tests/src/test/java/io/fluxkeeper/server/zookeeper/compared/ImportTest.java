@@ -300,11 +300,13 @@ class ImportTest {
             client.close();
         }
         TreeMap<String, String> before;
+        ZooKeeper lastClient;
         try (RealZooKeeper server = new RealZooKeeper(old)) { // a restart writes a snapshot
-            ZooKeeper client = connect("127.0.0.1:" + server.port());
-            second(client);
-            before = read(client);
+            lastClient = connect("127.0.0.1:" + server.port());
+            second(lastClient);
+            before = read(lastClient);
         }
+        lastClient.close(); // after the server, so that its session stays in the files
         Path files;
         try (Stream<Path> all = Files.walk(old)) {
             files = all.filter(path -> path.endsWith("version-2")).findFirst().orElseThrow();
