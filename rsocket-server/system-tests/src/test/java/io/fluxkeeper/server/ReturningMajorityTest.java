@@ -12,12 +12,17 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A lost majority returns with its old data, after a survivor has continued with {@code --accept-loss}. */
+/**
+ * A lost majority returns with its old data, after a survivor has continued with {@code --accept-loss}. These tests need the real
+ * peer port, which decides who dials whom and what a rejection says, so they wait in real time. The port is the same for both
+ * algorithms, so each case uses one, unless {@code -Dfault.consensus} chooses. {@code UnsafeRecoveryContract} and the simulation's
+ * {@code ReturningMajority} test the rules of both in virtual time.
+ */
 @Tag("slow")
 class ReturningMajorityTest {
     private static final String SUPERSEDED = "the ensemble has continued without this peer";
@@ -26,10 +31,9 @@ class ReturningMajorityTest {
     private Path directory;
 
     /** Nobody at the old site dials the observer, because it has the largest id. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void theOldSiteStopsForGoodAndKeepsItsData(String consensus) {
-        try (LocalMachines machines = impatient(consensus)) {
+    @Test
+    void theOldSiteStopsForGoodAndKeepsItsData() {
+        try (LocalMachines machines = impatient("zab")) {
             startThree(machines);
             machines.start(4, 1, 2, 3, 4);
             changeMembers(machines, 1, Map.of(4, machines.address(4) + ":observer"));
@@ -83,10 +87,9 @@ class ReturningMajorityTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void peersWhoseIdsWereGivenToNewMachinesStop(String consensus) {
-        try (LocalMachines machines = impatient(consensus)) {
+    @Test
+    void peersWhoseIdsWereGivenToNewMachinesStop() {
+        try (LocalMachines machines = impatient("multi-paxos")) {
             startThree(machines);
             machines.stop(1, 2, 3);
             machines.start(3, ConfigKey.ACCEPT_LOSS, "true", 1, 2, 3);
@@ -110,7 +113,7 @@ class ReturningMajorityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"zab, false", "zab, true", "multi-paxos, true"})
+    @CsvSource({"zab, false", "multi-paxos, true"})
     void anOldPeerDoesNotMakeTheReplacedOnesAQuorumOfTheNewVoters(String consensus, boolean staysListed) {
         try (LocalMachines machines = impatient(consensus)) {
             startThree(machines);
@@ -147,10 +150,9 @@ class ReturningMajorityTest {
     }
 
     /** The survivor has the lowest id, so the old and the new machines both dial it. */
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void aReplacedPeerDoesNotTakeItsIdBackWhileItsSuccessorRestarts(String consensus) {
-        try (LocalMachines machines = impatient(consensus)) {
+    @Test
+    void aReplacedPeerDoesNotTakeItsIdBackWhileItsSuccessorRestarts() {
+        try (LocalMachines machines = impatient("zab")) {
             startThree(machines);
             machines.names(2);
             machines.stop(1, 2, 3);
@@ -201,10 +203,9 @@ class ReturningMajorityTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"zab", "multi-paxos"})
-    void zxidsAfterARecoveryExceedThoseOfLostWritesAtEverySurvivor(String consensus) {
-        try (LocalMachines machines = impatient(consensus)) {
+    @Test
+    void zxidsAfterARecoveryExceedThoseOfLostWritesAtEverySurvivor() {
+        try (LocalMachines machines = impatient("multi-paxos")) {
             startThree(machines);
             machines.start(4, 1, 2, 3, 4);
             changeMembers(machines, 1, Map.of(4, machines.address(4) + ":observer"));
@@ -234,7 +235,7 @@ class ReturningMajorityTest {
 
     /** An unsafe recovery waits for ten times {@code initTicks}, which is four seconds here. */
     private LocalMachines impatient(String consensus) {
-        return new LocalMachines(directory, consensus)
+        return new LocalMachines(directory, System.getProperty("fault.consensus", consensus))
                 .withAll(ConfigKey.TICK_TIME, "10ms")
                 .withAll(ConfigKey.SYNC_TICKS, "40")
                 .withAll(ConfigKey.INIT_TICKS, "40")
