@@ -6,6 +6,7 @@ import static io.fluxkeeper.client.ClientFixture.opened;
 import static io.fluxkeeper.client.ClientFixture.refused;
 import static io.fluxkeeper.client.ClientFixture.stat;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,6 @@ import io.fluxkeeper.core.protocol.ClientRequest.OpenSession;
 import io.fluxkeeper.core.protocol.ClientRequest.Unpin;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply.ChildNames;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,7 @@ class ListingIT {
                 .thenRequest(10)
                 .expectNext("d", "e")
                 .expectComplete()
-                .verify(Duration.ofSeconds(10));
+                .verify(SOON);
     }
 
     @Test
@@ -129,7 +129,7 @@ class ListingIT {
                 .expectNext("d")
                 .expectErrorSatisfies(ended ->
                         assertThat(((ListingEndedException) ended).after()).isEqualTo("d"))
-                .verify(Duration.ofSeconds(10));
+                .verify(SOON);
     }
 
     @Test

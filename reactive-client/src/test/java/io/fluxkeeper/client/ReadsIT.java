@@ -9,6 +9,7 @@ import static io.fluxkeeper.client.ClientFixture.refused;
 import static io.fluxkeeper.client.ClientFixture.send;
 import static io.fluxkeeper.client.ClientFixture.stat;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -176,7 +177,7 @@ class ReadsIT {
         scene.servers.forEach(TestServer::stop);
         await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
         CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a"));
-        await().atMost(Duration.ofSeconds(20)).until(() -> {
+        await().until(() -> {
             scene.timer.advance(Duration.ofMillis(200));
             return read.isDone();
         });
@@ -243,7 +244,7 @@ class ReadsIT {
                 .thenRequest(1)
                 .expectNextMatches(answer -> answer.zxid().equals(zxid(7)))
                 .expectComplete()
-                .verify(Duration.ofSeconds(10));
+                .verify(SOON);
     }
 
     @Test

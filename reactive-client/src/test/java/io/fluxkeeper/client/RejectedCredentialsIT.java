@@ -3,6 +3,7 @@ package io.fluxkeeper.client;
 import static io.fluxkeeper.client.ClientFixture.opened;
 import static io.fluxkeeper.client.ClientFixture.refused;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** A running client reports rejected credentials instead of waiting, and keeps trying to connect. */
 class RejectedCredentialsIT {
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     @AutoClose
     private final ClientFixture scene = new ClientFixture(3);

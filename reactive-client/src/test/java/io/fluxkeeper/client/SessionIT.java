@@ -6,6 +6,7 @@ import static io.fluxkeeper.client.ClientFixture.get;
 import static io.fluxkeeper.client.ClientFixture.opened;
 import static io.fluxkeeper.client.ClientFixture.refused;
 import static io.fluxkeeper.client.ClientFixture.zxid;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -460,6 +461,6 @@ class SessionIT {
                 .thenRequest(1)
                 .expectNext(new SessionState.ReAttached())
                 .thenCancel()
-                .verify(Duration.ofSeconds(10));
+                .verify(SOON);
     }
 }

@@ -11,7 +11,6 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * On macOS, Netty's name resolver logs an error when its class is loaded, unless a native library is present. To check
@@ -22,7 +21,6 @@ class MacIT {
     private static final String NETTYS_LOOKUP = "io.netty.resolver.dns.DnsServerAddressStreamProviders";
 
     @Test
-    @Timeout(60)
     void nettyNameResolverIsNeverLoaded() {
         String printed =
                 Launcher.java("-Xlog:class+load:stdout").main(MacIT.class).run().output();

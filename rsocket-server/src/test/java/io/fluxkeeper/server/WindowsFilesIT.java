@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,15 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole peers under Windows' rules for files. */
-@Timeout(180)
 @Tag("long")
 class WindowsFilesIT {
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final int VALUE_BYTES = 1_000_000;
     /** Enough to fill several journal segments. */
     private static final int WRITES = 60;
@@ -51,32 +48,32 @@ class WindowsFilesIT {
 
     @AfterEach
     void killPeers() {
-        peers.values().forEach(peer -> peer.kill().block(DEADLINE));
+        peers.values().forEach(peer -> peer.kill().block(SOON));
         FreePorts.release(ports);
     }
 
     @Test
     void peersTrimTheirJournalsInstallASnapshotRestartAndCloseAllFiles() throws Exception {
         start(1, 2, 3);
-        peers.remove(3).kill().block(DEADLINE);
+        peers.remove(3).kill().block(SOON);
         Path firstSegment = firstFile(1, "journal-");
         Path outdatedState = firstFile(3, "state-");
 
         FluxkeeperClient writer = connect(1);
-        writer.at("/large").create("").block(DEADLINE);
+        writer.at("/large").create("").block(SOON);
         for (int i = 1; i <= WRITES; i++) {
-            writer.at("/large").set(value(i)).block(DEADLINE);
+            writer.at("/large").set(value(i)).block(SOON);
         }
-        writer.close().block(DEADLINE);
-        await().atMost(DEADLINE).until(() -> Files.notExists(firstSegment));
+        writer.close().block(SOON);
+        await().until(() -> Files.notExists(firstSegment));
         start(3);
-        await().atMost(DEADLINE).until(() -> Files.notExists(outdatedState));
+        await().until(() -> Files.notExists(outdatedState));
         stopAll();
 
         start(1, 2, 3);
         FluxkeeperClient reader = connect(3);
-        assertThat(reader.at("/large").text().block(DEADLINE)).isEqualTo(value(WRITES));
-        reader.close().block(DEADLINE);
+        assertThat(reader.at("/large").text().block(SOON)).isEqualTo(value(WRITES));
+        reader.close().block(SOON);
         stopAll();
     }
 
@@ -97,11 +94,11 @@ class WindowsFilesIT {
         return FluxkeeperClient.builder()
                 .addresses(peers.get(id).clientAddress().toString())
                 .connect()
-                .block(DEADLINE);
+                .block(SOON);
     }
 
     private void stopAll() {
-        peers.values().forEach(peer -> peer.stop().block(DEADLINE));
+        peers.values().forEach(peer -> peer.stop().block(SOON));
         peers.clear();
         assertThat(windows.openFiles()).isEmpty();
     }
@@ -120,9 +117,9 @@ class WindowsFilesIT {
                     .set(ConfigKey.SHUTDOWN_TIMEOUT, "1s"));
             peers.put(
                     id,
-                    FluxkeeperServer.builder().config(onWindows(config)).start().block(DEADLINE));
+                    FluxkeeperServer.builder().config(onWindows(config)).start().block(SOON));
         }
-        peers.values().forEach(peer -> peer.ready().block(DEADLINE));
+        peers.values().forEach(peer -> peer.ready().block(SOON));
     }
 
     /** Copies the record with its paths wrapped, because configuration text can name only the default file system. */

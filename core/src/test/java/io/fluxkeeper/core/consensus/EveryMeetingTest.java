@@ -12,11 +12,9 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * always can, unless a peer yielded to peers that had just lost their majority; an operator must then choose a history.
  * {@code -Dorders.full=true} allows one more election.
  */
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class EveryMeetingTest {
     private static final boolean FULL = Boolean.getBoolean("orders.full");

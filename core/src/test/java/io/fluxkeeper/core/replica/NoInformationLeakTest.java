@@ -2,16 +2,13 @@ package io.fluxkeeper.core.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A client gets identical replies from two services that differ only in data that it may not read.
  * {@code -Dleaks.seeds=10000} runs more seeds, and {@code -Dleaks.seed=N} runs one.
  */
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class NoInformationLeakTest {
     private static final long SEEDS = 400;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * The entry point of {@code mvn -q -B -pl core -am verify -Psimulate}. {@code -Dsim.seeds=N} runs N seeds, starting at
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
  * {@code -Dsim.mutants} runs the mutants that {@link SeedSearch} selects. {@code -Dsim.consensus} selects the algorithm:
  * Zab by default, {@code paxos} for Multi-Paxos.
  */
-@Timeout(value = 7, unit = TimeUnit.DAYS)
 class SimulateCommand {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -11,12 +11,10 @@ import io.fluxkeeper.core.simulation.SimulationRun.Totals;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs whole ensembles under network, disk and process faults, and checks every reply to a client; see
  * {@code core/docs/internals/testing.md}.
  */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class SimulationIT {
     private static final String CONSENSUS = "zab";

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.spring.config.FluxkeeperConfigAutoConfiguration;
@@ -36,7 +37,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * the peer is left running.
  */
 public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
-    static final Duration PATIENCE = Duration.ofSeconds(40);
+    static final Duration PATIENCE = Waits.SOON;
     private static final PeerId PEER = new PeerId(1);
 
     private final List<ConfigurableApplicationContext> applications = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,7 +29,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,10 +44,8 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /** Takes a backup from a running peer and restores it into another ensemble. */
-@Timeout(120)
 @Tag("slow")
 class BackupTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -216,7 +213,7 @@ class BackupTest {
             Disposable writes = Flux.range(0, Integer.MAX_VALUE)
                     .concatMap(i -> client.raw().create("/a/" + i, null))
                     .subscribe(created -> acknowledged.incrementAndGet(), lost -> {});
-            await().atMost(SOON).until(() -> acknowledged.get() > 300);
+            await().until(() -> acknowledged.get() > 300);
             before = acknowledged.get();
             file = backUp(old);
             writes.dispose();
@@ -303,10 +300,8 @@ class BackupTest {
             for (PeerId peer : ensemble.peers()) {
                 ensemble.start(peer).block(SOON);
             }
-            await().atMost(SOON)
-                    .until(() -> ensemble.peers().stream()
-                            .allMatch(peer ->
-                                    ensemble.peer(peer).orElseThrow().status().serving()));
+            await().until(() -> ensemble.peers().stream()
+                    .allMatch(peer -> ensemble.peer(peer).orElseThrow().status().serving()));
             for (PeerId peer : ensemble.peers()) {
                 FluxkeeperClient client = connect(ensemble.peer(peer).orElseThrow());
                 assertThat(client.raw().get("/a").block(SOON).data()).containsExactly(7);
@@ -346,7 +341,7 @@ class BackupTest {
 
             machines.empty(2);
             machines.start(2, ConfigKey.READ_WAIT, "100ms", 1, 2, 3);
-            await().atMost(SOON).until(() -> machines.peer(2).status().membership() == Membership.LEARNER);
+            await().until(() -> machines.peer(2).status().membership() == Membership.LEARNER);
             assertThatThrownBy(() -> machines.backUpTo(2, directory.resolve("empty"), "--allow-stale"))
                     .hasMessageMatching(".*(has no state to back up|has not joined).*");
         }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,14 +9,12 @@ import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 
 /** Tests the metrics that a real peer registers for itself and its clients. */
 class MetersTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
@@ -36,7 +35,7 @@ class MetersTest {
                     .connect()
                     .block(SOON);
             Disposable watch = client.watch(WatchSpec.znode("/a" + start)).subscribe();
-            await().atMost(SOON).until(() -> gauge("fluxkeeper.client.subscriptions") == 1);
+            await().until(() -> gauge("fluxkeeper.client.subscriptions") == 1);
 
             client.raw().create("/a" + start, null).block(SOON);
 
@@ -44,13 +43,12 @@ class MetersTest {
             assertThat(gauge("fluxkeeper.serving")).isEqualTo(1);
             assertThat(gauge("fluxkeeper.znodes")).isEqualTo(ZnodeTree.BUILT_IN.size() + start);
             assertThat(gauge("fluxkeeper.tree.bytes")).isPositive();
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(registry.get("fluxkeeper.client.watch.items")
-                                    .tag("peer", "1")
-                                    .counter()
-                                    .count())
-                            .as("Started and one change")
-                            .isGreaterThanOrEqualTo(2));
+            await().untilAsserted(() -> assertThat(registry.get("fluxkeeper.client.watch.items")
+                            .tag("peer", "1")
+                            .counter()
+                            .count())
+                    .as("Started and one change")
+                    .isGreaterThanOrEqualTo(2));
             watch.dispose();
             client.close().block(SOON);
             server.stop().block(SOON);

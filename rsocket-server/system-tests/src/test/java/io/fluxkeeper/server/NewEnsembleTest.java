@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.CreateSpec;
@@ -7,7 +8,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.config.ConfigKey;
-import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
@@ -17,7 +17,6 @@ import reactor.core.publisher.Mono;
  * waits for one.
  */
 class NewEnsembleTest {
-    private static final Duration SOON = Duration.ofSeconds(50);
 
     @ParameterizedTest(name = "{0}, {1} peers, session {2}")
     @CsvSource({"zab, 1, true", "zab, 3, false", "multi-paxos, 1, false", "multi-paxos, 3, true"})

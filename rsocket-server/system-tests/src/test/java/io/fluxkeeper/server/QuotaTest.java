@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.SinglePeerEnsemble.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -85,8 +85,7 @@ class QuotaTest {
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.QUOTA_EXCEEDED));
-        await().atMost(SOON)
-                .until(() -> meters.get("fluxkeeper.quotas.exceeded").gauge().value() == 1);
+        await().until(() -> meters.get("fluxkeeper.quotas.exceeded").gauge().value() == 1);
 
         client.admin().deleteQuota("/app").block(SOON);
         client.raw().create("/app/b", null).block(SOON);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +26,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -45,7 +45,6 @@ import reactor.core.publisher.Mono;
 /** Reverts and purges through the Java client, beside other clients. */
 @Tag("slow")
 class RevertTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final Acl ANNAS = new Acl(Acl.ALL, new Identity("auth", ""));
 
     @TempDir
@@ -272,7 +271,7 @@ class RevertTest {
                 .reduce(Zxid::max)
                 .block(SOON);
         deleteAll("/vault");
-        await().atMost(SOON).until(() -> backup(backups).contains("hunter2"));
+        await().until(() -> backup(backups).contains("hunter2"));
         assertThat(client.asOf(leaked).get("/vault/700").block(SOON).text()).isEqualTo("hunter2");
         client.raw().create(CreateSpec.of("/vault-acl").acl(List.of(ANNAS))).block(SOON);
         SinglePeerEnsemble.assertDenied(() -> client.admin().purge("/vault/700").block(SOON));
@@ -281,7 +280,7 @@ class RevertTest {
 
         assertRefused(client.asOf(leaked).get("/vault/700"), ErrorCode.PAST_INCOMPLETE, "purged");
         assertThat(client.at("/vault/700").history().block(SOON).revisions()).isEmpty();
-        await().atMost(SOON).until(() -> !backup(backups).contains("hunter2"));
+        await().until(() -> !backup(backups).contains("hunter2"));
         assertThat(client.asOf(leaked).get("/vault/701").block(SOON).text()).isEqualTo("v");
     }
 

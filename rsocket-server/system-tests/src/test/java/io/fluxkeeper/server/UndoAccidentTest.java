@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.ChildrenSpec;
@@ -16,14 +17,11 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.operator.CommandLines;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
@@ -33,7 +31,6 @@ import reactor.core.publisher.Flux;
  */
 @Tag("slow")
 class UndoAccidentTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final boolean DEFAULT_SETTINGS = Integer.getInteger("undo.locks") != null;
     private static final int LOCKS = Integer.getInteger("undo.locks", 100_000);
     private static final int ZNODES = 10_000;
@@ -46,7 +43,6 @@ class UndoAccidentTest {
     private static final String ANNA = "anna:secret";
 
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void oneCommandBringsBackTenThousandProtectedZnodes(@TempDir Path data) {
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble(data)) {
             CommandLines cli = new CommandLines(peer.address());

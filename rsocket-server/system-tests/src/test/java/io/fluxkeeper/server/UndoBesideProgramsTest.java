@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,7 +37,6 @@ import reactor.core.publisher.Flux;
 /** Undo from the command line while programs keep running, and with limits in the way. */
 @Tag("slow")
 class UndoBesideProgramsTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
 
     private static final List<Acl> NO_ADMIN = List.of(new Acl(Acl.ALL & ~Acl.ADMIN, Identity.ANYONE));
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -39,7 +39,6 @@ import reactor.core.publisher.Mono;
 /** Reads the past, reverts and purges through the admin port of a real peer. */
 @Tag("slow")
 class UndoRoutesTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final List<Acl> PROTECTED = AclFormat.parse("ip:127.0.0.1:cdrwa");
 
@@ -55,7 +54,7 @@ class UndoRoutesTest {
         peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"), options -> options);
         client = peer.client();
         token = Files.readString(data.resolve("operator.token")).strip();
-        await().atMost(SOON).until(() -> send("GET", "/past").join().statusCode() == 200);
+        await().until(() -> send("GET", "/past").join().statusCode() == 200);
     }
 
     @AfterAll
@@ -72,7 +71,7 @@ class UndoRoutesTest {
                         URI.create("http://" + peer.server().adminAddress().orElseThrow() + page))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .header("Authorization", "Bearer " + token)
-                .timeout(Duration.ofMinutes(1))
+                .timeout(SOON)
                 .build();
         return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString());
     }
@@ -364,7 +363,6 @@ class UndoRoutesTest {
 
     @Test
     @Tag("long")
-    @Timeout(180)
     void theConsoleUndoesItsDeleteOfTwoHundredMegabytes() throws IOException {
         Zxid good = Zxid.ZERO;
         for (int i = 0; i < 200; i++) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static io.fluxkeeper.server.SinglePeerEnsemble.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -220,7 +220,7 @@ class UsersTest {
             }
             operator.admin().users().remove("bert").block(SOON);
             other.raw().create("/done" + enforced, null).block(SOON);
-            await().atMost(SOON).until(() -> observed.contains("/ /done" + enforced));
+            await().until(() -> observed.contains("/ /done" + enforced));
             assertThat(observed).noneMatch(event -> event.contains(" /zookeeper/users"));
             SinglePeerEnsemble.awaitEvents(watcher);
             assertThat(events).isEmpty();

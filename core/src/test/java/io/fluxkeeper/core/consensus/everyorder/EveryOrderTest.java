@@ -3,11 +3,9 @@ package io.fluxkeeper.core.consensus.everyorder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,7 +44,6 @@ class EveryOrderTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES) // a full search visits over a million states
     void invariantsHoldInEveryInterleaving(Scenario scenario) {
         Search.Result result = new Search(scenario, null).run();
 

@@ -6,11 +6,9 @@ import io.fluxkeeper.core.consensus.Algorithm;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * two rounds. A failure says how to replay it with a trace.
  */
 @Tag("slow")
-@Timeout(value = 4, unit = TimeUnit.HOURS)
 public class RoundsIT {
     /** The sampled schedules of an ordinary run. */
     public static final int SEEDS = 1_500;

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +34,6 @@ class HelmChartIT extends Installation {
     private static TestCluster cluster;
 
     @BeforeAll
-    @Timeout(240)
     static void startApiServer(@TempDir Path folder) {
         cluster = new TestCluster(folder, home);
         cluster.awaitApiServer();

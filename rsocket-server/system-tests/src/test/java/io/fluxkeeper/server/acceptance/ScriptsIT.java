@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.acceptance;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.CreateSpec;
@@ -22,11 +23,11 @@ import reactor.core.publisher.Flux;
 @Tag("slow")
 class ScriptsIT extends ShellScripts {
     private void put(String path, String text) {
-        client.at(path).put(text).block(DEADLINE);
+        client.at(path).put(text).block(SOON);
     }
 
     private String get(String path) {
-        return client.raw().get(path).block(DEADLINE).text();
+        return client.raw().get(path).block(SOON).text();
     }
 
     private void succeeds(String script) throws IOException {
@@ -59,7 +60,7 @@ class ScriptsIT extends ShellScripts {
         ChildProcess mirror = startScript("echo old > real; chmod 640 real; ln -s real app.conf;"
                 + " exec fluxkeeper mirror /config app.conf -- sh -c 'echo loaded $(cat app.conf)'");
         mirror.awaitLine("loaded one"::equals);
-        client.raw().delete("/config").block(DEADLINE);
+        client.raw().delete("/config").block(SOON);
         mirror.awaitLine(line -> line.contains("left as it is"));
         assertThat(script("fluxkeeper mirror --once /config app.conf").code()).isOne();
         assertThat(file("real")).isEqualTo("one");
@@ -72,7 +73,7 @@ class ScriptsIT extends ShellScripts {
 
     @Test
     void onATerminalCommandsAskOnlyIfSomethingWouldBeLostNow() throws Exception {
-        client.at("/large").put(new byte[900_000]).block(DEADLINE);
+        client.at("/large").put(new byte[900_000]).block(SOON);
         succeeds("""
     on_terminal() { echo n | script -qec "fluxkeeper $1 --token-file $TOKEN" /dev/null; }
     on_terminal 'settings undoBytesMax=1048576'
@@ -88,15 +89,15 @@ class ScriptsIT extends ShellScripts {
         put("/config", "one");
         ChildProcess watch = startScript("exec fluxkeeper watch --from " + from + " /config");
         watch.awaitLine(line -> line.contains("CREATED"));
-        client.close().block(DEADLINE);
-        server.stop().block(DEADLINE);
+        client.close().block(SOON);
+        server.stop().block(SOON);
         await().until(() -> watch.output().contains("no peer can be reached"));
     }
 
     private String nextItem(String queue) {
         return client.raw()
                 .create(CreateSpec.of(queue + "/item-").mode(CreateMode.PERSISTENT_SEQUENTIAL))
-                .block(DEADLINE)
+                .block(SOON)
                 .path()
                 .name();
     }
@@ -107,7 +108,7 @@ class ScriptsIT extends ShellScripts {
         for (int i = 0; i < 8; i++) {
             String name = nextItem("/q");
             if (i < 3 || i > 5) {
-                client.raw().delete("/q/" + name).block(DEADLINE);
+                client.raw().delete("/q/" + name).block(SOON);
             }
         }
         succeeds("""
@@ -144,10 +145,10 @@ class ScriptsIT extends ShellScripts {
         put("/app/shared", "y");
         client.raw()
                 .setAcl("/app/secret", AclFormat.parse("sasl:anna:cdrwa"), -1)
-                .block(DEADLINE);
+                .block(SOON);
         client.raw()
                 .setAcl("/app/shared", AclFormat.parse("world:anyone:r,digest:anna:aGFzaA==:cdrwa"), -1)
-                .block(DEADLINE);
+                .block(SOON);
         Result partial = script("fluxkeeper export --acl / > partial");
         assertThat(partial.code()).isZero();
         assertThat(partial.output())

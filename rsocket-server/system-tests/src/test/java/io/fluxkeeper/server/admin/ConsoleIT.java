@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -53,7 +54,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -61,11 +61,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Drives the console in headless Chromium as an operator would. Screenshots go to {@code target/console}. */
-@Timeout(180)
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
-    private static final Duration SOON = Duration.ofSeconds(40);
     private static final Path PICTURES = Path.of("target", "console");
     private static final String BACKSPACE = "\ue003";
     private static final String TAB = "\ue004";
@@ -108,7 +106,7 @@ class ConsoleIT {
 
     /** A new ensemble supports users only after it raises its semantics version, shortly after startup. */
     private static String addAnna() {
-        await().atMost(SOON).until(() -> command("--json", "settings").contains("\"enforceAcls\",\"value\":1,"));
+        await().until(() -> command("--json", "settings").contains("\"enforceAcls\",\"value\":1,"));
         command("users", "add", "--no-password", "anna");
         return command("users", "token", "anna", "console").strip();
     }
@@ -210,9 +208,7 @@ class ConsoleIT {
             browser.click("#menu");
         }
         browser.click("[data-view=" + name + "]");
-        await().atMost(SOON)
-                .pollDelay(Duration.ZERO)
-                .until(() -> !browser.text("#" + name).isEmpty());
+        await().pollDelay(Duration.ZERO).until(() -> !browser.text("#" + name).isEmpty());
     }
 
     private static void confirm(String question) throws IOException, InterruptedException {
@@ -222,7 +218,7 @@ class ConsoleIT {
 
     private static void press(String label) throws IOException, InterruptedException {
         String button = "button[aria-label='" + label + "']";
-        await().atMost(SOON).until(() -> !browser.text(button).isEmpty());
+        await().until(() -> !browser.text(button).isEmpty());
         browser.click(button);
     }
 
@@ -278,9 +274,8 @@ class ConsoleIT {
     }
 
     private static void awaitElement(String selector) {
-        await().atMost(SOON)
-                .until(() -> browser.run("return !!document.querySelector(arguments[0])", selector)
-                        .asBoolean());
+        await().until(() -> browser.run("return !!document.querySelector(arguments[0])", selector)
+                .asBoolean());
     }
 
     private static String typed() throws IOException, InterruptedException {
@@ -288,7 +283,7 @@ class ConsoleIT {
     }
 
     private static void awaitTyped(String value) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(typed()).isEqualTo(value));
+        await().untilAsserted(() -> assertThat(typed()).isEqualTo(value));
     }
 
     @Test
@@ -390,18 +385,18 @@ class ConsoleIT {
         browser.run(
                 "window.others = [...Array(7)].map(() => open(location.href, '_blank', 'popup,width=400,height=300'))");
         try {
-            await().atMost(SOON).until(() -> browser.run(ready).asInt() == 7);
+            await().until(() -> browser.run(ready).asInt() == 7);
             browser.run("""
                     others.forEach(other => {
                       other.document.getElementById('token').value = arguments[0];
                       other.document.getElementById('sign-in').requestSubmit();
                     })""", "anna:" + annasToken);
-            await().atMost(SOON).until(() -> browser.run(showing, "version 1").asInt() == 7);
+            await().until(() -> browser.run(showing, "version 1").asInt() == 7);
 
             edit("#value", "new");
             browser.click("#save");
 
-            await().atMost(SOON).until(() -> browser.run(showing, "version 2").asInt() == 7);
+            await().until(() -> browser.run(showing, "version 2").asInt() == 7);
         } finally {
             browser.run("others.forEach(other => other.close())");
         }
@@ -416,7 +411,7 @@ class ConsoleIT {
         edit("#value", "first");
         holdResponses("PUT", "znode");
         browser.click("#save");
-        await().atMost(SOON).until(() -> value("/slow").equals("first"));
+        await().until(() -> value("/slow").equals("first"));
         edit("#value", "first and second");
         releaseResponses();
         browser.awaitText("#version", "version 2");
@@ -588,7 +583,7 @@ class ConsoleIT {
         browser.press(CONTROL + "a");
         browser.press(RIGHT + "x");
         browser.click("#save");
-        await().atMost(SOON).until(() -> value("/verbatim").equals(text + "x"));
+        await().until(() -> value("/verbatim").equals(text + "x"));
         browser.awaitText("#version", "version 2");
         choose("/settings"); // the large text would slow down the next test
     }
@@ -620,7 +615,7 @@ class ConsoleIT {
         browser.awaitText("#question-text", "Set /pushed");
         browser.click("#agree");
         browser.awaitText("#version", "version 3");
-        await().atMost(SOON).until(() -> value("/pushed").equals(large));
+        await().until(() -> value("/pushed").equals(large));
 
         client.at("/pushed").delete().block(SOON);
         browser.awaitText("#news", "has been deleted");
@@ -649,7 +644,7 @@ class ConsoleIT {
         browser.click("#save");
         browser.awaitText("#shown", "theirs");
         browser.click("#agree");
-        await().atMost(SOON).until(() -> value("/shared").equals("mine"));
+        await().until(() -> value("/shared").equals("mine"));
     }
 
     @Test
@@ -698,7 +693,7 @@ class ConsoleIT {
         browser.click("#remove");
         browser.awaitText("#question-text", "Delete /parent/offspring? You can undo this.");
         browser.click("#agree");
-        await().atMost(SOON).until(() -> browser.text("#path").equals("/parent"));
+        await().until(() -> browser.text("#path").equals("/parent"));
         assertThat(client.raw()
                         .sync()
                         .then(client.raw().exists("/parent/offspring"))
@@ -733,7 +728,7 @@ class ConsoleIT {
                 });
                 """);
         String readings = "return performance.getEntries().filter(read => read.name.endsWith('never')).length";
-        await().atMost(SOON).until(() -> browser.run(readings).asInt() >= 2);
+        await().until(() -> browser.run(readings).asInt() >= 2);
         assertThat(browser.text("#news")).contains("does not exist");
     }
 
@@ -833,10 +828,9 @@ class ConsoleIT {
         view("overview");
         browser.awaitText("#verdict", "3 of 3 peers serving");
         browser.awaitText("#members", "leading");
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(browser.text("#graphs"))
-                        .containsPattern("Znodes\\s+[1-9]")
-                        .containsPattern("Tree memory\\s+[1-9][0-9.,]* (B|KiB|MiB)"));
+        await().untilAsserted(() -> assertThat(browser.text("#graphs"))
+                .containsPattern("Znodes\\s+[1-9]")
+                .containsPattern("Tree memory\\s+[1-9][0-9.,]* (B|KiB|MiB)"));
 
         JsonNode verdicts = browser.run("""
    return import("/console/health.js").then(({ assess }) => [
@@ -910,8 +904,7 @@ class ConsoleIT {
         browser.awaitText("#version", "600,000 bytes");
         browser.downloadTo(directory);
         browser.click("#download");
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(directory.resolve("image.bin")).hasBinaryContent(bytes));
+        await().untilAsserted(() -> assertThat(directory.resolve("image.bin")).hasBinaryContent(bytes));
     }
 
     @Test
@@ -944,7 +937,7 @@ class ConsoleIT {
         browser.click("#acl-save");
         browser.awaitText("#acl-error", "changed meanwhile");
         browser.click("#acl-undo");
-        await().atMost(SOON).until(() -> browser.text("#acl-error").isEmpty());
+        await().until(() -> browser.text("#acl-error").isEmpty());
 
         browser.click("#acl [value=w]");
         browser.click("#acl-add");
@@ -953,10 +946,9 @@ class ConsoleIT {
         browser.type("#acl li:last-child [type=text]", "ip:10.0.0.0/33" + ENTER);
         browser.awaitText("#acl-error", "10.0.0.0/33");
         browser.type("#acl li:last-child [type=text]", "user:anna" + ENTER);
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(
-                                client.raw().acl("/guarded").block(SOON).acl())
-                        .isEqualTo(AclFormat.parse("world:anyone:r,user:anna:r")));
+        await().untilAsserted(() -> assertThat(
+                        client.raw().acl("/guarded").block(SOON).acl())
+                .isEqualTo(AclFormat.parse("world:anyone:r,user:anna:r")));
         browser.awaitText("#acl-save:disabled", "Save");
     }
 
@@ -979,9 +971,8 @@ class ConsoleIT {
         choose("/obsolete");
         browser.click("#remove");
         confirm("Delete /obsolete and the 1,101 znodes below it?");
-        await().atMost(SOON).until(() -> browser.text("#path").equals("/"));
-        await().atMost(SOON)
-                .until(() -> browser.text("#tree [data-path='/obsolete']").isEmpty());
+        await().until(() -> browser.text("#path").equals("/"));
+        await().until(() -> browser.text("#tree [data-path='/obsolete']").isEmpty());
 
         browser.awaitText("#done-text", "Deleted /obsolete (1,102 znodes).");
         browser.press(ENTER);
@@ -1288,13 +1279,8 @@ class ConsoleIT {
         }
         Disposable writer = keepWriting("/beside", 1);
         try {
-            await().atMost(SOON)
-                    .until(() -> client.raw()
-                                    .get("/beside/item-0")
-                                    .block(SOON)
-                                    .stat()
-                                    .version()
-                            > 0);
+            await().until(() ->
+                    client.raw().get("/beside/item-0").block(SOON).stat().version() > 0);
             browser.run("location.hash = '#/past/beside?at=' + arguments[0]", good);
             browser.awaitText("#plan", "update 22 znodes");
             browser.click("#revert");
@@ -1464,7 +1450,7 @@ class ConsoleIT {
             choose("/forgotten");
             browser.click("#remove");
             confirm("Permanently delete /forgotten?");
-            await().atMost(SOON).until(() -> browser.text("#path").equals("/"));
+            await().until(() -> browser.text("#path").equals("/"));
             assertThat(browser.text("#done")).doesNotContain("/forgotten");
 
             browser.run("location.hash = '#/znodes/forgotten'");
@@ -1502,13 +1488,12 @@ class ConsoleIT {
         browser.run("location.hash = '#/znodes/wide/item-777'");
         browser.awaitText("#tree [aria-current=true]", "item-777");
         browser.type(branch + " > .tools input", "M-4999");
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(browser.text(branch + " > .tools .hint"))
-                        .isEqualTo("11 matches among 50,000 children"));
+        await().untilAsserted(() ->
+                assertThat(browser.text(branch + " > .tools .hint")).isEqualTo("11 matches among 50,000 children"));
         browser.photograph(PICTURES.resolve("filter.png"));
 
         browser.click("#path a");
-        await().atMost(SOON).until(() -> browser.text("#path").equals("/wide"));
+        await().until(() -> browser.text("#path").equals("/wide"));
         browser.click("#remove");
         browser.awaitText("#question-text", "the 50,000 znodes below it");
         browser.click("#cancel");
@@ -1533,8 +1518,7 @@ class ConsoleIT {
                 .ephemeralOwner()
                 .toString();
         Disposable watch = bert.watch(WatchSpec.subtree("/<i>inbox")).subscribe();
-        await().atMost(SOON)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(browser.text("#user-table")).containsPattern("worker\\s+Revoke\\s+1\t1\t"));
 
         view("clients");
@@ -1552,10 +1536,10 @@ class ConsoleIT {
         view("users");
         press("Revoke worker of bert");
         confirm("Revoke the token");
-        await().atMost(SOON).until(() -> !browser.text("#user-table").contains("worker"));
+        await().until(() -> !browser.text("#user-table").contains("worker"));
         press("Remove bert");
         confirm("Remove bert");
-        await().atMost(SOON).until(() -> !command("users").contains("bert"));
+        await().until(() -> !command("users").contains("bert"));
     }
 
     @Test
@@ -1590,8 +1574,7 @@ class ConsoleIT {
             browser.resize(1200, 800);
         }
         browser.click("#load-paths tr:nth-child(2) a");
-        await().atMost(SOON)
-                .until(() -> browser.run("return location.hash").asText().equals("#/znodes/%3Ci%3Eflood"));
+        await().until(() -> browser.run("return location.hash").asText().equals("#/znodes/%3Ci%3Eflood"));
     }
 
     @Test
@@ -1608,18 +1591,16 @@ class ConsoleIT {
         browser.awaitText("#quota-table", "5 B of 2 KiB");
         press("Remove the quota of /tenant");
         confirm("Remove the quota");
-        await().atMost(SOON).until(() -> !browser.text("#quota-table").contains("/tenant"));
+        await().until(() -> !browser.text("#quota-table").contains("/tenant"));
     }
 
     @Test
     void peersAreShownWithTheirLagAndDisks() throws Exception {
         view("peers");
-        await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(browser.text("#peer-table").lines().skip(1))
-                                .hasSize(3)
-                                .allMatch(peer ->
-                                        peer.matches(".*\t(leading|following)\t0\t[0-9.,]+ [MGT]iB\t[0-9.,]+ ms\t.*")));
+        await().untilAsserted(() -> assertThat(
+                        browser.text("#peer-table").lines().skip(1))
+                .hasSize(3)
+                .allMatch(peer -> peer.matches(".*\t(leading|following)\t0\t[0-9.,]+ [MGT]iB\t[0-9.,]+ ms\t.*")));
         browser.awaitText("#this-peer", "Last backup");
         browser.awaitText("#settings", "enforceAcls");
     }
@@ -1654,8 +1635,7 @@ class ConsoleIT {
         browser.click("#acl-save");
         browser.awaitText("#acl-summary", "sasl:x\\u000aworld:anyone:rw");
         browser.awaitText("#acl-save:disabled", "Save");
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(command("getacl", "/forged")).contains("\"sasl:x\\nworld:anyone\":rw"));
+        await().untilAsserted(() -> assertThat(command("getacl", "/forged")).contains("\"sasl:x\\nworld:anyone\":rw"));
     }
 
     @Test
@@ -1858,7 +1838,7 @@ class ConsoleIT {
         awaitTyped("the leader");
         edit("#value", "its successor");
         browser.click("#save");
-        await().atMost(SOON).until(() -> value("/after").equals("its successor"));
+        await().until(() -> value("/after").equals("its successor"));
 
         ensemble.remove(leader).block(SOON);
         view("overview");

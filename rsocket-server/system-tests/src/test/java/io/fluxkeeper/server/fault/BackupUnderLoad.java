@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,7 +37,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
  * the tree as of the backup's zxid. Clients that saw later writes must converge on the restored state, or fail with an
  * error that explains what happened.
  */
-@Timeout(1200)
 class BackupUnderLoad {
     /** Writes per second that must be acknowledged during the backup. The offered load is 20% higher. */
     private static final int PACE = Integer.getInteger("backup.pace", 10_000);
@@ -59,7 +58,6 @@ class BackupUnderLoad {
     private static final int BACKUP_SECONDS_MAX = 30;
     private static final int WRITES_MAX = WARM_UP_WRITES + BACKUP_SECONDS_MAX * PACE;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String SETTING = "/setting";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -89,7 +87,7 @@ class BackupUnderLoad {
     @AfterEach
     void stop() {
         try {
-            clients.forEach(client -> client.close().block(PATIENCE));
+            clients.forEach(client -> client.close().block(SOON));
         } finally {
             ensemble.close();
             TestPorts.giveBack(ports);
@@ -102,7 +100,7 @@ class BackupUnderLoad {
                         .sessionTimeout(Duration.ofMinutes(1))
                         .requestTimeout(Duration.ofMinutes(1)))
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         clients.add(client);
         return client;
     }
@@ -115,7 +113,7 @@ class BackupUnderLoad {
                 .create(PacedWrites.TOP, null)
                 .then(writer.raw().create(SETTING, "kept".getBytes(UTF_8)))
                 .then(writer.raw().create("/lock", null, CreateMode.EPHEMERAL))
-                .block(PATIENCE);
+                .block(SOON);
         OldClient withSession = new OldClient(connect(plain -> plain));
         OldClient without = new OldClient(connect(FluxkeeperClientBuilder::withoutSession));
         OldClient lasting = new OldClient(connect(FluxkeeperClientBuilder::lasting));
@@ -125,24 +123,24 @@ class BackupUnderLoad {
             PacedWrites writes = new PacedWrites(writer, PACE + PACE / 5, WRITES_MAX, SEED);
             Backup backup;
             try (writes) {
-                await().atMost(PATIENCE).until(() -> writes.acknowledged() > WARM_UP_WRITES);
+                await().until(() -> writes.acknowledged() > WARM_UP_WRITES);
                 Zxid acknowledged = writer.lastSeen();
                 backup = backUp(writes);
                 assertThat(backup.zxid).isStrictlyBetween(acknowledged, writer.lastSeen());
             }
-            writer.raw().delete("/lock").block(PATIENCE);
+            writer.raw().delete("/lock").block(SOON);
             zooKeeper.setData(SETTING, "lost".getBytes(UTF_8), -1);
             List.of(withSession, without, lasting).forEach(client -> client.awaitCached("lost"));
 
             restore();
             Map<String, PacedWrites.Content> expected = writes.treeAt(backup.zxid);
             ensemble.peers.forEach(peer -> compare(peer, expected));
-            assertThatThrownBy(() -> writer.raw().set(SETTING, null).block(PATIENCE))
+            assertThatThrownBy(() -> writer.raw().set(SETTING, null).block(SOON))
                     .isInstanceOf(SessionExpiredException.class);
             withSession.awaitExpiry();
             without.awaitRestoredState();
             lasting.awaitRestoredState();
-            await().atMost(PATIENCE).until(() -> states.contains(Watcher.Event.KeeperState.Expired));
+            await().until(() -> states.contains(Watcher.Event.KeeperState.Expired));
             System.out.println("each peer has the " + expected.size() + " znodes of " + backup.zxid
                     + ", and each old client knows");
             assertThat(backup.pace)
@@ -185,7 +183,7 @@ class BackupUnderLoad {
         ChildProcess.Result result = Launcher.java("-XX:TieredStopAtLevel=1")
                 .jar(ServerProcess.JAR, name, directory.resolve("backup"), flags)
                 .outputTo(directory.resolve(name + ".log"))
-                .run(PATIENCE);
+                .run(SOON);
         assertThat(result.code()).as("%s", result.output()).isZero();
         return result.output();
     }
@@ -194,14 +192,14 @@ class BackupUnderLoad {
         FluxkeeperClient reader = connect(one -> FluxkeeperClient.builder().addresses(peer.clientAddress));
         ZnodeCache found = reader.cache(ObserveSpec.subtree(PacedWrites.TOP).includingData())
                 .ready()
-                .block(PATIENCE);
+                .block(SOON);
         assertThat(found.znodes().size()).isEqualTo(expected.size() + 1);
         expected.forEach((path, content) -> assertThat(found.get(path))
                 .as("%s at peer %d", path, peer.id)
                 .extracting(znode -> new PacedWrites.Content(znode.stat(), Arrays.hashCode(znode.data())))
                 .isEqualTo(content));
         found.close();
-        assertThat(reader.raw().exists("/lock").block(PATIENCE))
+        assertThat(reader.raw().exists("/lock").block(SOON))
                 .as("a lock that was released after the backup")
                 .isNull();
     }
@@ -217,31 +215,27 @@ class BackupUnderLoad {
             watchEnd = client.watch(WatchSpec.znode(SETTING)).then().toFuture();
             cache = client.cache(ObserveSpec.znode(SETTING).includingData())
                     .ready()
-                    .block(PATIENCE);
+                    .block(SOON);
         }
 
         void awaitCached(String text) {
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(cache.get(SETTING))
-                            .extracting(ZnodeCache.Cached::text)
-                            .isEqualTo(text));
+            await().untilAsserted(() -> assertThat(cache.get(SETTING))
+                    .extracting(ZnodeCache.Cached::text)
+                    .isEqualTo(text));
         }
 
         void awaitExpiry() {
             assertThat(watchEnd)
-                    .failsWithin(PATIENCE)
+                    .failsWithin(SOON)
                     .withThrowableThat()
                     .withCauseInstanceOf(SessionExpiredException.class);
-            assertThatThrownBy(() -> cache.changes().blockLast(PATIENCE)).isInstanceOf(SessionExpiredException.class);
+            assertThatThrownBy(() -> cache.changes().blockLast(SOON)).isInstanceOf(SessionExpiredException.class);
         }
 
         void awaitRestoredState() {
-            assertThat(watchEnd)
-                    .failsWithin(PATIENCE)
-                    .withThrowableThat()
-                    .withCauseInstanceOf(OtherHistoryException.class);
+            assertThat(watchEnd).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(OtherHistoryException.class);
             awaitCached("kept");
-            assertThat(client.raw().get(SETTING).block(PATIENCE).text()).isEqualTo("kept");
+            assertThat(client.raw().get(SETTING).block(SOON).text()).isEqualTo("kept");
         }
     }
 }

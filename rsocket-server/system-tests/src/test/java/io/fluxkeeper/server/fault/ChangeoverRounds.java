@@ -10,7 +10,6 @@ import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ChangeoverRounds {
     private static final int ROUNDS = Integer.getInteger("changeover.rounds", 4);
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
 
     /** Acquisitions required of each process on each path between two kills. */
     private static final int TURNS = 10;
@@ -38,7 +35,6 @@ class ChangeoverRounds {
     private final List<Instance> instances = new ArrayList<>();
 
     @Test
-    @Timeout(3600)
     void neverTwoLeadersOrLockHolders() throws Exception {
         List<Integer> ports = TestPorts.take(3);
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
@@ -85,7 +81,7 @@ class ChangeoverRounds {
                 goals.put(instance.log.getFileName() + " has turns at " + path, () -> instance.turns(path) >= wanted);
             }
         }
-        goals.forEach((goal, reached) -> await(goal).atMost(PATIENCE).until(reached));
+        goals.forEach((goal, reached) -> await(goal).until(reached));
     }
 
     /** A worker process and its replacements. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DamagedFilesIT {
     private static final int EACH = Integer.getInteger("fault.damages", 1);
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int BLOCK = 4_096;
 
     private final long seed = FaultSeed.VALUE;
@@ -40,7 +39,6 @@ class DamagedFilesIT {
     }
 
     @Test
-    @Timeout(3600)
     void aDamagedFileIsHealedFromTheOthersAndNeverServed(@TempDir Path directory) throws IOException {
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
@@ -53,27 +51,27 @@ class DamagedFilesIT {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ensemble.addresses())
                 .withoutSession()
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
-        client.raw().create("/value", bytes("0")).block(PATIENCE);
+                .block(SOON);
+        client.raw().create("/value", bytes("0")).block(SOON);
         for (int round = 1; round <= each * Damage.values().length; round++) {
             for (int i = 0; i < 20; i++) {
-                client.raw().set("/value", bytes(round + "/" + i)).block(PATIENCE);
+                client.raw().set("/value", bytes(round + "/" + i)).block(SOON);
             }
             ServerProcess victim = ensemble.peer(1 + random.nextInt(3));
             victim.kill();
-            client.raw().sync().block(PATIENCE); // the client has failed over, so no write goes to the dead peer
+            client.raw().sync().block(SOON); // the client has failed over, so no write goes to the dead peer
             client.raw()
                     .set("/value", bytes("while peer " + victim.id + " is down"))
-                    .block(PATIENCE);
+                    .block(SOON);
             String what = damage(victim.data(), Damage.values()[round % Damage.values().length]);
             victim.start();
             ensemble.awaitServing(victim);
             awaitVote(ensemble, victim, what);
             assertThat(valueAt(ensemble, victim)).as(what).isEqualTo("while peer " + victim.id + " is down");
         }
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 
     /**
@@ -112,7 +110,6 @@ class DamagedFilesIT {
 
     private static void awaitVote(ProcessEnsemble ensemble, ServerProcess peer, String what) {
         Awaitility.await("peer " + peer.id + " votes again: " + what)
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> ensemble.status(peer)
                         .map(ServerReply.Status::role)
@@ -123,10 +120,10 @@ class DamagedFilesIT {
     private static String valueAt(ProcessEnsemble ensemble, ServerProcess peer) {
         FluxkeeperClient client = ensemble.connectTo(peer);
         try {
-            client.raw().sync().block(PATIENCE);
-            return new String(client.raw().get("/value").block(PATIENCE).data(), StandardCharsets.US_ASCII);
+            client.raw().sync().block(SOON);
+            return new String(client.raw().get("/value").block(SOON).data(), StandardCharsets.US_ASCII);
         } finally {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,14 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader is suspended with a write that only an observer has stored, and that observer becomes a voter meanwhile. */
-@Timeout(600)
 @Tag("slow")
 class DeposedLeaderIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String ALL = Machines.line(1, 2, 3, 4);
 
     @TempDir
@@ -44,11 +42,10 @@ class DeposedLeaderIT {
             machines.get(3).kill();
             Zxid before = deposed.status().orElseThrow().lastLogged();
             CompletableFuture<?> write = writer.raw().create("/x", new byte[0]).toFuture();
-            await().atMost(PATIENCE)
-                    .until(() -> machines.get(4)
-                            .status()
-                            .filter(status -> status.lastLogged().isAfter(before))
-                            .isPresent());
+            await().until(() -> machines.get(4)
+                    .status()
+                    .filter(status -> status.lastLogged().isAfter(before))
+                    .isPresent());
             deposed.pause();
 
             machines.start(ALL, List.of(2, 3));
@@ -57,16 +54,16 @@ class DeposedLeaderIT {
             change(operator, Map.of(3, address(machines, 3, "observer"), 4, address(machines, 4, "voter")), 1, 2, 4);
             deposed.goOn();
 
-            assertThatThrownBy(() -> write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThatThrownBy(() -> write.get(SOON.toSeconds(), TimeUnit.SECONDS))
                     .hasCauseInstanceOf(OutcomeUnknownException.class);
             assertThat(writer.raw()
                             .existence("/x", Freshness.linearizable())
                             .mapNotNull(ServerReply.Existence::stat)
-                            .blockOptional(PATIENCE))
+                            .blockOptional(SOON))
                     .as("the deposed leader serves its successor's history")
                     .isEmpty();
-            writer.close().block(PATIENCE);
-            operator.close().block(PATIENCE);
+            writer.close().block(SOON);
+            operator.close().block(SOON);
         }
     }
 
@@ -91,7 +88,7 @@ class DeposedLeaderIT {
                 1,
                 2,
                 3);
-        operator.close().block(PATIENCE);
+        operator.close().block(SOON);
         machines.awaitVote(4);
         assertThat(machines.leader().number).isEqualTo(1);
     }
@@ -117,10 +114,10 @@ class DeposedLeaderIT {
         return FluxkeeperClient.builder()
                 .addresses(machines.addresses(machine))
                 .withoutSession()
-                .keepAlive(Duration.ofSeconds(2), PATIENCE)
-                .requestTimeout(PATIENCE)
+                .keepAlive(Duration.ofSeconds(2), SOON)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private static String address(Machines machines, int machine, String role) {
@@ -128,10 +125,9 @@ class DeposedLeaderIT {
     }
 
     private static void change(FluxkeeperClient operator, Map<Integer, String> changes, Integer... voters) {
-        operator.admin().members().change(changes).block(PATIENCE);
+        operator.admin().members().change(changes).block(SOON);
         await("the voters " + List.of(voters))
-                .atMost(PATIENCE)
-                .until(() -> operator.admin().members().list().block(PATIENCE).members().stream()
+                .until(() -> operator.admin().members().list().block(SOON).members().stream()
                         .filter(ServerReply.Member::votes)
                         .map(member -> member.peer().value())
                         .toList()

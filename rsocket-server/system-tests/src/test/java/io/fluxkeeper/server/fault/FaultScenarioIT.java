@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,7 +26,6 @@ class FaultScenarioIT {
     Path directory;
 
     @Test
-    @Timeout(900)
     void oneEnsembleSurvivesEveryFault() throws Exception {
         System.out.println("fault scenario: -Dfault.seed=" + FaultSeed.VALUE);
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, MembersIT.MACHINES)) {

@@ -11,7 +11,6 @@ import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -25,14 +24,12 @@ class FaultsIT {
 
     private static final int STEPS = Integer.getInteger("fault.steps", KINDS);
     private static final int CLIENTS = 4;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     private final long seed = FaultSeed.VALUE;
     private final Random random = new Random(seed);
     private final List<RecordedClient> clients = new ArrayList<>();
 
     @Test
-    @Timeout(3600)
     void clientHistoriesStayConsistentUnderProcessAndNetworkFaults(@TempDir Path directory)
             throws IOException, InterruptedException {
         try (ProcessEnsemble ensemble = ProcessEnsemble.behindProxies(directory)) {
@@ -113,7 +110,6 @@ class FaultsIT {
         long[] goals =
                 clients.stream().mapToLong(client -> client.answered() + each).toArray();
         Awaitility.await("every client gets answers, seed " + seed)
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> {
                     boolean all = true;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,9 +43,11 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code .ci/long floods} runs all rows. There, {@code -Dflood.rows=REGEX} runs the rows whose names contain a match, {@code -Dflood.scale=N} sends N times as
  * much, and {@code -Dflood.jar=PATH} tests another build.
  */
-@Timeout(value = 2, unit = TimeUnit.HOURS)
 @Tag("slow")
 class FloodIT {
+    /** How soon a peer answers again after a flood. */
+    private static final Duration PROMISED_ANSWER = Duration.ofSeconds(5);
+
     private static final Pattern ROWS = Pattern.compile(System.getProperty("flood.rows", ""));
     private static final int SCALE = Integer.getInteger("flood.scale", 1);
 
@@ -227,7 +229,7 @@ class FloodIT {
 
     private static void probe(Flood row) throws IOException {
         // The peer may still be busy with the previous row. It plans one revert at a time, each for up to 30 s.
-        await().atMost(row.kind().equals("/revert") ? FloodedPeer.PATIENCE : Duration.ofSeconds(5))
+        await().atMost(row.kind().equals("/revert") ? SOON : PROMISED_ANSWER)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .untilAsserted(() -> {
@@ -266,7 +268,6 @@ class FloodIT {
         ByteBuffer sink = ByteBuffer.allocate(256 << 10);
         FloodedPeer peer = peer();
         await("the bystander")
-                .atMost(FloodedPeer.PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
                 .pollInSameThread()
@@ -294,7 +295,7 @@ class FloodIT {
             assertThat(connections.size())
                     .as("connections until one was refused")
                     .isBetween(2_000, 3_000);
-            peer().bystanderRound("/bystander/long").block(FloodedPeer.PATIENCE);
+            peer().bystanderRound("/bystander/long").block(SOON);
             try (FloodConnection newcomer = open(idle, 0)) {
                 assertThat(newcomer.sender.session).isNotEmpty();
             }
@@ -306,7 +307,7 @@ class FloodIT {
 
     private static void restart() throws IOException {
         peer().restart();
-        peer().bystanderRound("/bystander/long").block(FloodedPeer.PATIENCE);
+        peer().bystanderRound("/bystander/long").block(SOON);
         peer().assertAlive();
     }
 
@@ -331,7 +332,6 @@ class FloodIT {
         };
         // The sessions of the previous row may have to expire first.
         return await("a connection with a session")
-                .atMost(FloodedPeer.PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .until(attempt, Objects::nonNull);

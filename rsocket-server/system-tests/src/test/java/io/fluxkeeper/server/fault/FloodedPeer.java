@@ -10,6 +10,7 @@ import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.timeout.Waits;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -50,7 +51,7 @@ final class FloodedPeer implements AutoCloseable {
     /** Floods create znodes below it; emptied before the next row. */
     static final String SCRATCH = "/flood/scratch";
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Waits.SOON;
 
     private final List<Integer> ports = TestPorts.take(4);
     private final ServerProcess process;

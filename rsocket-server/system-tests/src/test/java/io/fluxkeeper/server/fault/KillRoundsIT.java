@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,7 +41,6 @@ class KillRoundsIT {
 
     @ParameterizedTest
     @MethodSource("algorithms")
-    @Timeout(3600)
     void noAcknowledgedWriteIsLostAndNoneAppliedTwice(String consensus, @TempDir Path directory) {
         int rounds =
                 Integer.getInteger("fault.rounds", consensus.equals("zab") ? ROUNDS_OF_ZAB : ROUNDS_OF_MULTI_PAXOS);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,23 +28,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Tests blobs with real processes. {@code .ci/long values} runs it at full size. */
-@Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
 class LargeValuesIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final int VALUE_BYTES = 100_000;
     private static final int WRITERS = 8;
     private static final int WRITES_A_ROUND = 400;
@@ -82,28 +79,27 @@ class LargeValuesIT {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .sessionTimeout(Duration.ofSeconds(60))
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
-        await().atMost(PATIENCE)
-                .until(() -> client.admin().settings().block(PATIENCE).settings().stream()
-                        .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
-                                && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
+                .block(SOON);
+        await().until(() -> client.admin().settings().block(SOON).settings().stream()
+                .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
+                        && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
         return client;
     }
 
     private static void create(FluxkeeperClient client, int znodes) {
         Flux.range(0, znodes)
                 .flatMap(i -> client.raw().create("/v" + i, value(i, 0, VALUE_BYTES)), WRITERS)
-                .blockLast(PATIENCE);
+                .blockLast(SOON);
     }
 
     private static void checkAll(ServerProcess peer, int[] versions) {
         FluxkeeperClient client = connect(peer.clientAddress);
         Flux.range(0, versions.length)
                 .flatMap(i -> check(client, i, versions[i]), WRITERS)
-                .blockLast(PATIENCE);
-        client.close().block(PATIENCE);
+                .blockLast(SOON);
+        client.close().block(SOON);
     }
 
     private static List<Path> valueFiles(ServerProcess peer) throws IOException {
@@ -125,7 +121,7 @@ class LargeValuesIT {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             create(client, versions.length);
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             ServerProcess follower = ensemble.peer(ensemble.awaitLeader().id == 1 ? 2 : 1);
             follower.kill();
             follower.start();
@@ -136,14 +132,12 @@ class LargeValuesIT {
                 file.write(ByteBuffer.allocate(4_096), file.size() / 2);
             }
             checkAll(follower, versions);
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(follower.outputSinceStart()).contains("Repaired"));
+            await().untilAsserted(() -> assertThat(follower.outputSinceStart()).contains("Repaired"));
 
             follower.kill();
             Files.move(follower.data(), directory.resolve("replaced-disk"));
             follower.start();
-            await().atMost(PATIENCE)
-                    .until(() -> follower.outputSinceStart().contains(" by SNAP of ") || !follower.isAlive());
+            await().until(() -> follower.outputSinceStart().contains(" by SNAP of ") || !follower.isAlive());
             ensemble.awaitServing(follower);
             assertThat(follower.outputSinceStart()).contains(" by SNAP of ");
             checkAll(follower, versions);
@@ -173,7 +167,7 @@ class LargeValuesIT {
                         .doOnNext(read -> done.incrementAndGet())
                         .then()
                         .toFuture();
-                await().atMost(PATIENCE).until(() -> done.get() > KILLED_AT * WRITERS || load.isDone());
+                await().until(() -> done.get() > KILLED_AT * WRITERS || load.isDone());
                 ServerProcess victim = round % 2 == 0 ? ensemble.awaitLeader() : ensemble.peer(1 + round % 3);
                 victim.kill();
                 for (Path file : victim.output().contains(" by SNAP of ") ? List.<Path>of() : valueFiles(victim)) {
@@ -185,8 +179,8 @@ class LargeValuesIT {
                 load.join();
                 ensemble.awaitServing();
             }
-            client.close().block(PATIENCE);
-            readers.forEach(reader -> reader.close().block(PATIENCE));
+            client.close().block(SOON);
+            readers.forEach(reader -> reader.close().block(SOON));
             ensemble.peers.forEach(peer -> checkAll(peer, versions));
             System.out.println(Arrays.stream(versions).sum() + " writes and twice as many reads; " + moved.size()
                     + " files of moved values");
@@ -242,11 +236,11 @@ class LargeValuesIT {
             FluxkeeperClient client = connect(ensemble.peer(follower % 3 + 1).clientAddress);
             byte[] large = value(1, 0, 10_000_000);
             byte[] huge = value(1, 1, 50_000_000);
-            client.raw().create("/large", large).block(PATIENCE);
+            client.raw().create("/large", large).block(SOON);
             Flux<byte[]> observed = client.observe(ObserveSpec.znode("/large").includingData())
                     .ofType(TreeEvent.OfZnode.class)
                     .map(TreeEvent.OfZnode::data);
-            assertThat(Arrays.mismatch(observed.blockFirst(PATIENCE), large)).isEqualTo(-1);
+            assertThat(Arrays.mismatch(observed.blockFirst(SOON), large)).isEqualTo(-1);
 
             // The build sets jute.maxbuffer, because ZooKeeper's client reads it only once per process.
 
@@ -260,13 +254,13 @@ class LargeValuesIT {
                             client.raw()
                                     .sync()
                                     .then(client.raw().get("/large"))
-                                    .block(PATIENCE)
+                                    .block(SOON)
                                     .data(),
                             huge))
                     .isEqualTo(-1);
-            assertThatThrownBy(() -> observed.blockFirst(PATIENCE))
+            assertThatThrownBy(() -> observed.blockFirst(SOON))
                     .hasMessageContaining("watch without data, and read the data separately");
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         } finally {
             TestPorts.giveBack(ports);
         }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 
@@ -28,14 +28,12 @@ import reactor.core.Disposable;
 @Tag("long")
 class LockRoundsIT {
     private static final Duration SESSION = Duration.ofSeconds(1);
-    private static final Duration SOON = Duration.ofSeconds(120);
     private static final List<String> LOCKS = List.of("mutex", "shared", "permits", "office");
 
     private final LockHistory history = new LockHistory();
     private final List<ChildProcess> workers = new ArrayList<>();
 
     @Test
-    @Timeout(3600)
     void noWriteOfAStaleHolderIsAppliedAndNoLockIsHeldByTwo(@TempDir Path directory) throws Exception {
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
@@ -91,9 +89,7 @@ class LockRoundsIT {
     /** @param ensemble the ensemble whose leader is killed during the pause, or null to kill none */
     private void pauseHolder(String lock, ProcessEnsemble ensemble) throws InterruptedException {
         int before = history.writes.get();
-        await("somebody holds " + lock + said())
-                .atMost(SOON)
-                .until(() -> holder(lock) >= 0 && history.writes.get() > before);
+        await("somebody holds " + lock + said()).until(() -> holder(lock) >= 0 && history.writes.get() > before);
         ChildProcess holder = workers.get(Math.max(0, holder(lock)));
         holder.signal("STOP");
         long stopped = System.nanoTime();
@@ -118,7 +114,6 @@ class LockRoundsIT {
         for (String lock : LOCKS) {
             String path = LockWorker.LOCKS + lock;
             await("nothing is left at " + path)
-                    .atMost(SOON)
                     .untilAsserted(() -> assertThat(client.at(path)
                                     .freshness(Freshness.linearizable())
                                     .childNames()

@@ -1,12 +1,13 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,7 +36,6 @@ final class Machines implements AutoCloseable {
     private static final Pattern VARIABLE = Pattern.compile("([A-Z]+)=(.*)");
     private static final Pattern CLIENT_ADDRESS = Pattern.compile("10\\.0\\.0\\.(\\d+):7401");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int RESTARTS_MAX = 20;
 
     private final String consensus;
@@ -145,9 +145,9 @@ final class Machines implements AutoCloseable {
     void writeMegabytes(int count, int by) {
         FluxkeeperClient client = get(by).peer().connect();
         for (int i = 0; i < 2 * count; i++) {
-            client.raw().create("/large-" + i, new byte[512 << 10]).block(PATIENCE);
+            client.raw().create("/large-" + i, new byte[512 << 10]).block(SOON);
         }
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 
     Machine get(int number) {
@@ -169,7 +169,7 @@ final class Machines implements AutoCloseable {
     /** Waits until the peer votes again, which it does not at first after losing its disk. */
     void awaitVote(int number) {
         Awaitility.await("machine " + number + " has a vote")
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .until(() -> get(number)
                         .status()
                         .filter(status -> status.serving() && !status.role().equals("LEARNING"))
@@ -188,7 +188,7 @@ final class Machines implements AutoCloseable {
 
     Machine leader() {
         return Awaitility.await("a leader")
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .until(() -> machines.stream().filter(Machines::leads).findFirst(), Optional::isPresent)
                 .orElseThrow();
     }
@@ -215,7 +215,7 @@ final class Machines implements AutoCloseable {
     /** Waits until every started peer is listening for clients or has exited. */
     void awaitListening() {
         Awaitility.await("all peers listen")
-                .atMost(PATIENCE)
+                .atMost(SOON)
                 .until(() -> machines.stream().allMatch(Machine::hasStarted));
     }
 

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.EnsembleMembers;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -19,7 +21,6 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -37,8 +38,6 @@ class MembersIT {
     /** Clients refresh the member list every ten seconds. */
     private static final Duration LEARNING = Duration.ofSeconds(11);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
-
     private final Random random = new Random(FaultSeed.VALUE);
 
     /** Which machine each member is on. */
@@ -50,7 +49,6 @@ class MembersIT {
     private final Map<String, List<Long>> pauses = new LinkedHashMap<>();
 
     @Test
-    @Timeout(7200)
     void noWriteIsLostDuringMembershipChanges(@TempDir Path directory) {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, MACHINES)) {
             machines.start(Machines.line(1, 2, 3), List.of(1, 2, 3));
@@ -125,7 +123,7 @@ class MembersIT {
 
     private static void waitUntilClientsKnow() {
         long until = System.nanoTime() + LEARNING.toNanos();
-        Awaitility.await().atMost(PATIENCE).until(() -> System.nanoTime() > until);
+        Awaitility.await().until(() -> System.nanoTime() > until);
     }
 
     private int anyMember() {
@@ -202,8 +200,8 @@ class MembersIT {
                 .map(machine -> machines.get(machine).clientAddress())
                 .toArray(String[]::new);
         FluxkeeperClient client =
-                FluxkeeperClient.builder().addresses(serving).connect().block(PATIENCE);
-        client.admin().members().change(changes).block(PATIENCE);
+                FluxkeeperClient.builder().addresses(serving).connect().block(SOON);
+        client.admin().members().change(changes).block(SOON);
         TreeSet<Integer> wanted = new TreeSet<>(on.keySet());
         changes.forEach((id, place) -> {
             if (place.equals(EnsembleMembers.NONE)) {
@@ -212,13 +210,12 @@ class MembersIT {
         });
         try {
             Awaitility.await("voters " + wanted)
-                    .atMost(PATIENCE)
-                    .until(() -> voters(client.admin().members().list().block(PATIENCE))
-                            .equals(wanted));
+                    .until(() ->
+                            voters(client.admin().members().list().block(SOON)).equals(wanted));
         } catch (ConditionTimeoutException late) {
             throw new AssertionError(late.getMessage() + machines.saidByAll(), late);
         }
-        client.close().block(PATIENCE);
+        client.close().block(SOON);
     }
 
     private static TreeSet<Integer> voters(ServerReply.Members members) {

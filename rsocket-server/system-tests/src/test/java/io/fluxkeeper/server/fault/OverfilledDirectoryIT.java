@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +27,6 @@ import io.rsocket.util.ByteBufPayload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -37,7 +37,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
@@ -48,11 +47,9 @@ import reactor.core.publisher.Mono;
  * <p>By default, this version with its limits removed and a larger heap stands in for the release. With
  * {@code -Dupgrade.released=JAR}, the release itself is filled until it stops responding.
  */
-@Timeout(400)
 @Tag("slow")
 class OverfilledDirectoryIT {
     private static final String RELEASED = System.getProperty("upgrade.released");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
@@ -109,7 +106,7 @@ class OverfilledDirectoryIT {
 
     private void start() {
         peer.start();
-        await().atMost(PATIENCE).until(() -> !peer.isAlive() || isServing());
+        await().until(() -> !peer.isAlive() || isServing());
         assertThat(peer.isAlive()).as(peer::outputSinceStart).isTrue();
     }
 
@@ -139,7 +136,7 @@ class OverfilledDirectoryIT {
                         "super",
                         Files.readString(peer.data().resolve("operator.token")).strip())
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     private void servesAndRestarts(FluxkeeperClient client) {
@@ -147,8 +144,8 @@ class OverfilledDirectoryIT {
                 .multi(IntStream.range(0, 1_000)
                         .<Operation>mapToObj(i -> new Operation.Create("/new" + i, new byte[100], null, null))
                         .toList())
-                .block(PATIENCE);
-        client.close().block(PATIENCE);
+                .block(SOON);
+        client.close().block(SOON);
         peer.kill();
         start();
         assertThat(peer.status().orElseThrow().znodes()).isEqualTo(1_000 + 4);
@@ -160,7 +157,7 @@ class OverfilledDirectoryIT {
                 .dataMimeType("application/json")
                 .metadataMimeType("message/x.rsocket.routing.v0")
                 .connect(TcpClientTransport.create("127.0.0.1", port))
-                .block(PATIENCE);
+                .block(SOON);
         Random random = new Random(1);
         ask(socket, "acl.set", Map.of("path", "/", "acl", List.of(new Acl(Acl.READ, Identity.ANYONE))));
         fill(35, i -> {
@@ -183,7 +180,7 @@ class OverfilledDirectoryIT {
         FluxkeeperClient operator = operator();
         operator.admin()
                 .changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
-                .block(PATIENCE);
+                .block(SOON);
         servesAndRestarts(operator);
     }
 
@@ -192,10 +189,10 @@ class OverfilledDirectoryIT {
         FluxkeeperClient filler = FluxkeeperClient.builder()
                 .addresses(peer.clientAddress)
                 .withoutSession()
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
-        filler.raw().create("/team", null).block(PATIENCE);
+                .block(SOON);
+        filler.raw().create("/team", null).block(SOON);
         fill(
                 170,
                 step -> filler.raw()
@@ -203,18 +200,18 @@ class OverfilledDirectoryIT {
                                 .<Operation>mapToObj(i ->
                                         new Operation.Create("/team/" + i, null, CreateMode.PERSISTENT, longAcl(i)))
                                 .toList())
-                        .block(PATIENCE));
-        filler.close().block(PATIENCE);
+                        .block(SOON));
+        filler.close().block(SOON);
 
         FluxkeeperClient operator = operator();
         operator.raw()
                 .setAcl("/team", List.of(new Acl(Acl.READ, Identity.ANYONE)), -1)
-                .block(PATIENCE);
+                .block(SOON);
         operator.raw()
                 .deleteSubtree("/team", false)
                 .repeat()
                 .takeUntil(deleted -> !deleted.more())
-                .blockLast(PATIENCE);
+                .blockLast(SOON);
         servesAndRestarts(operator);
     }
 
@@ -235,7 +232,7 @@ class OverfilledDirectoryIT {
             return JSON.readTree(socket.requestResponse(request)
                     .map(Payload::getDataUtf8)
                     .onErrorResume(CustomRSocketException.class, refusal -> Mono.just(refusal.getMessage()))
-                    .block(PATIENCE));
+                    .block(SOON));
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -9,17 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose process runs 7 % of the time, as under a tight CPU limit. */
-@Timeout(300)
 @Tag("long")
 class PausedLeaderIT {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     /** With these timeouts, the followers never detect the leader as failed. */
     static final String CONFIGURATION = "timing: {syncTicks: 400, initTicks: 400}\n";
@@ -44,8 +40,7 @@ class PausedLeaderIT {
         String loop = "while kill -STOP $0; do sleep 0.465; kill -CONT $0; sleep 0.035; done";
         try (ChildProcess pulses =
                 Launcher.command("sh", "-c", loop, slow.pid()).start()) {
-            await().atMost(PATIENCE)
-                    .pollInterval(Duration.ofMillis(500))
+            await().pollInterval(Duration.ofMillis(500))
                     .until(() -> other.status()
                             .filter(status ->
                                     status.serving() && status.leader().value() != slow.id)

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.TestPorts;
@@ -15,7 +17,6 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /** Peers, normally three, in separate local processes. They use Zab unless {@code -Dfault.consensus} names another algorithm. */
 final class ProcessEnsemble implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     static final String CONSENSUS = System.getProperty("fault.consensus", "zab");
 
@@ -159,7 +160,7 @@ final class ProcessEnsemble implements AutoCloseable {
     private void await(String what, Callable<Boolean> condition) {
         try {
             Awaitility.await(what)
-                    .atMost(PATIENCE)
+                    .atMost(SOON)
                     .pollInterval(
                             Duration.ofMillis(150)) // each poll connects a client, and competes with starting peers
                     .until(condition);

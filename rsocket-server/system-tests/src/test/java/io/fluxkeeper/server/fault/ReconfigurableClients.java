@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -28,7 +29,6 @@ import reactor.core.publisher.Flux;
 
 /** One {@link ReconfigurableClient} for each kind of client. */
 final class ReconfigurableClients {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SESSION_MILLIS = 30_000;
 
     private ReconfigurableClients() {}
@@ -51,18 +51,18 @@ final class ReconfigurableClients {
             FluxkeeperClientBuilder builder = FluxkeeperClient.builder()
                     .addresses(addresses)
                     .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
-                    .requestTimeout(PATIENCE);
+                    .requestTimeout(SOON);
             if (tls != null) {
                 builder.tls(tls.ca()).certificate(tls.own(), tls.own());
             }
-            FluxkeeperClient connected = builder.connect().block(PATIENCE);
+            FluxkeeperClient connected = builder.connect().block(SOON);
             connected.sessionStates().subscribe(states::add);
             client = connected;
         }
 
         @Override
         void create() {
-            client.raw().create(path, bytes(0)).block(PATIENCE);
+            client.raw().create(path, bytes(0)).block(SOON);
         }
 
         @Override
@@ -70,18 +70,18 @@ final class ReconfigurableClients {
             return Flux.range(version, UNDER_WAY)
                     .flatMapSequential(from -> client.raw().set(path, bytes(from + 1), from, false), UNDER_WAY)
                     .map(ServerReply.DataSet::stat)
-                    .blockLast(PATIENCE)
+                    .blockLast(SOON)
                     .version();
         }
 
         /** Returns the identities that the peers see on the current connection. */
         List<Identity> who() {
-            return client.whoAmI().block(PATIENCE);
+            return client.whoAmI().block(SOON);
         }
 
         @Override
         void disconnect() {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
             assertThat(states).doesNotHaveAnyElementsOfTypes(SessionState.Expired.class);
         }
     }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.SessionId;
@@ -29,7 +31,6 @@ import reactor.core.publisher.Mono;
 final class RecordedClient implements AutoCloseable {
     static final String REGISTER = "/register-";
     private static final int REGISTERS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     /**
      * One recorded request. Its session and cxid are known only after the log is read.
@@ -63,9 +64,9 @@ final class RecordedClient implements AutoCloseable {
         service = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .sessionTimeout(Duration.ofSeconds(20))
-                .requestTimeout(PATIENCE)
+                .requestTimeout(SOON)
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
         thread.start();
     }
 
@@ -134,7 +135,7 @@ final class RecordedClient implements AutoCloseable {
             Function<@Nullable WriteStamp, ClientRequest> request) {
         ServerReply reply = null;
         try {
-            reply = asked.block(PATIENCE);
+            reply = asked.block(SOON);
         } catch (RefusedException refused) {
             reply = ServerReply.Refused.of(refused.zxid(), refused.code(), refused.getMessage());
         } finally {
@@ -148,7 +149,7 @@ final class RecordedClient implements AutoCloseable {
     /** Stops the client and waits for its last request to complete. */
     void stop() throws InterruptedException {
         stopping = true;
-        thread.join(PATIENCE.toMillis());
+        thread.join(SOON.toMillis());
         if (thread.isAlive()) {
             throw new AssertionError("client " + client + " waits for an answer still");
         }
@@ -181,6 +182,6 @@ final class RecordedClient implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        service.close().block(PATIENCE);
+        service.close().block(SOON);
     }
 }

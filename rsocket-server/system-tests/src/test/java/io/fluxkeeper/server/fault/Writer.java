@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -40,10 +42,10 @@ final class Writer {
                 .sessionTimeout(Duration.ofSeconds(20))
                 .requestTimeout(Duration.ofSeconds(60))
                 .connect()
-                .block(Duration.ofSeconds(60));
+                .block(SOON);
         client.sessionStates().subscribe(states::add);
-        client.raw().create(path, bytes(0)).block(Duration.ofSeconds(60));
-        client.raw().create(path + "/alive", null, CreateMode.EPHEMERAL).block(Duration.ofSeconds(60));
+        client.raw().create(path, bytes(0)).block(SOON);
+        client.raw().create(path + "/alive", null, CreateMode.EPHEMERAL).block(SOON);
     }
 
     /** Starts writing, or resumes once a stopped writer is idle. */

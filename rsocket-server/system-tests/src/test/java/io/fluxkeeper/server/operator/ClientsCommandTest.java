@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +17,6 @@ import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,15 +32,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
 /** Tests listing connected clients and lock holders, for both protocols and their recipes. */
-@Timeout(180)
 @Tag("slow")
 class ClientsCommandTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     private Path data;
@@ -153,10 +150,9 @@ class ClientsCommandTest {
         DistributedLock.of(LockSpec.shared("/lock").heldBy("second"))
                 .acquire(client())
                 .subscribe();
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(holders("/lock")).containsExactly("holds first", "waits second"));
+        await().untilAsserted(() -> assertThat(holders("/lock")).containsExactly("holds first", "waits second"));
         lease.release().block(SOON);
-        await().atMost(SOON).untilAsserted(() -> assertThat(holders("/lock")).containsExactly("holds second"));
+        await().untilAsserted(() -> assertThat(holders("/lock")).containsExactly("holds second"));
 
         DistributedLock.of(LockSpec.permits("/pool", 2, 3).heldBy("two"))
                 .acquire(holder)
@@ -164,9 +160,8 @@ class ClientsCommandTest {
         DistributedLock.of(LockSpec.permits("/pool", 2, 3).heldBy("more"))
                 .acquire(client())
                 .subscribe();
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(holders("/pool"))
-                        .containsExactly("holds two", "holds two", "waits more", "waits more"));
+        await().untilAsserted(() ->
+                assertThat(holders("/pool")).containsExactly("holds two", "holds two", "waits more", "waits more"));
         assertThat(commands.run("holders", "-n", "3", "/pool").lines().get(3)).startsWith("waits");
         assertThat(commands.run("holders", "/none").err()).isEqualTo("fluxkeeper: NO_NODE: /none does not exist\n");
         assertThat(commands.run("holders", "-n", "1", "/pool"))
@@ -180,25 +175,23 @@ class ClientsCommandTest {
         CuratorFramework first = curator();
         CuratorFramework second = curator();
         new InterProcessMutex(first, "/mutex").acquire();
-        inBackground(() -> new InterProcessMutex(second, "/mutex").acquire(20, TimeUnit.SECONDS));
+        inBackground(() -> new InterProcessMutex(second, "/mutex").acquire(SOON.toSeconds(), TimeUnit.SECONDS));
         new InterProcessReadWriteLock(first, "/both").readLock().acquire();
         new InterProcessReadWriteLock(second, "/both").readLock().acquire();
-        inBackground(
-                () -> new InterProcessReadWriteLock(second, "/both").writeLock().acquire(20, TimeUnit.SECONDS));
+        inBackground(() ->
+                new InterProcessReadWriteLock(second, "/both").writeLock().acquire(SOON.toSeconds(), TimeUnit.SECONDS));
         new InterProcessSemaphoreV2(first, "/pool", 1).acquire();
-        inBackground(() -> new InterProcessSemaphoreV2(second, "/pool", 1).acquire(20, TimeUnit.SECONDS));
+        inBackground(() -> new InterProcessSemaphoreV2(second, "/pool", 1).acquire(SOON.toSeconds(), TimeUnit.SECONDS));
         try (LeaderLatch leads = new LeaderLatch(first, "/office", "a");
                 LeaderLatch follows = new LeaderLatch(second, "/office", "b")) {
             leads.start();
             leads.await();
             follows.start();
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(holders("/office")).containsExactly("holds a", "waits b"));
+            await().untilAsserted(() -> assertThat(holders("/office")).containsExactly("holds a", "waits b"));
         }
-        await().atMost(SOON).untilAsserted(() -> assertThat(states("/mutex")).containsExactly("holds", "waits"));
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(states("/both")).containsExactly("holds", "holds", "waits"));
-        await().atMost(SOON).untilAsserted(() -> assertThat(states("/pool")).containsExactly("holds", "waits"));
+        await().untilAsserted(() -> assertThat(states("/mutex")).containsExactly("holds", "waits"));
+        await().untilAsserted(() -> assertThat(states("/both")).containsExactly("holds", "holds", "waits"));
+        await().untilAsserted(() -> assertThat(states("/pool")).containsExactly("holds", "waits"));
         first.create()
                 .withMode(org.apache.zookeeper.CreateMode.EPHEMERAL)
                 .forPath("/controller", "broker 1".getBytes(StandardCharsets.UTF_8));
@@ -251,7 +244,7 @@ class ClientsCommandTest {
         DistributedLock.of(LockSpec.exclusive("/rw").heldBy("next"))
                 .acquire(client())
                 .subscribe();
-        await().atMost(SOON).until(() -> holders("/rw").size() == 2);
+        await().until(() -> holders("/rw").size() == 2);
         lock.readLock().acquire();
         assertThat(holders("/rw")).containsExactly("holds curator", "holds curator", "waits next");
         lock.writeLock().release();
@@ -263,7 +256,7 @@ class ClientsCommandTest {
         FluxkeeperClient client = client();
         for (String path : List.of("/top", "/locks/a", "/locks/deep/a")) {
             DistributedLock.of(path).acquire(client).flatMap(Lease::release).block(SOON);
-            await().atMost(SOON).until(() -> client.raw().exists(path).block(SOON) == null);
+            await().until(() -> client.raw().exists(path).block(SOON) == null);
             assertThat(holders(path)).isEmpty();
             assertThat(commands.run("holders", path).lines())
                     .singleElement()
@@ -278,7 +271,7 @@ class ClientsCommandTest {
         Flux.range(0, 140)
                 .concatMap(any -> client.at("/busy").put(new byte[1_000_000]))
                 .blockLast(SOON);
-        await().atMost(SOON).until(() -> commands.run("history", "/top").code() != 0);
+        await().until(() -> commands.run("history", "/top").code() != 0);
         assertThat(holders("/top")).isEmpty();
         assertThat(holders("/locks/a")).isEmpty();
         assertThat(commands.run("holders", "/lokcs/a").err()).contains("NO_NODE");

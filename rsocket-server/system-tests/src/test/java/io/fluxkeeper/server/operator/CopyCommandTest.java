@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +17,6 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -26,14 +26,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests copying subtrees within an ensemble and to another ensemble. */
-@Timeout(180)
 @Tag("slow")
 class CopyCommandTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final FluxkeeperExtension HERE = FluxkeeperExtension.peers(1);
@@ -265,7 +262,6 @@ class CopyCommandTest {
                         1,
                         "",
                         "fluxkeeper: NO_AUTH: you may not read /shared/secret, so the copy would be incomplete\n"));
-        await().atMost(SOON)
-                .until(() -> client.raw().exists("/lacks").blockOptional(SOON).isEmpty());
+        await().until(() -> client.raw().exists("/lacks").blockOptional(SOON).isEmpty());
     }
 }

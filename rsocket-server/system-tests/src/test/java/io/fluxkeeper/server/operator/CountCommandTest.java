@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.CreateSpec;
@@ -10,7 +11,6 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import io.fluxkeeper.testing.FluxkeeperExtension;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the counts of znodes and bytes per subtree. */
 class CountCommandTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final FluxkeeperExtension FLUXKEEPER = FluxkeeperExtension.peers(1);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.CreateSpec;
@@ -8,7 +9,6 @@ import io.fluxkeeper.server.EmbeddedEnsemble;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,16 +16,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /** Tests exporting a subtree to lines of text and importing it again. */
-@Timeout(120)
 @Tag("slow")
 class ExportCommandTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static EmbeddedEnsemble ensemble;
     private static CommandLines shell;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +26,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -40,18 +40,15 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 
 /**
  * Finds flooding clients of both protocols through one peer of three. The light loads come first, while the peers still
  * count exactly, and the tests that restrict the ensemble come last.
  */
-@Timeout(120)
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TopCommandTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static EmbeddedEnsemble ensemble;
@@ -181,10 +178,9 @@ class TopCommandTest {
         Flux.range(0, 20)
                 .subscribe(i -> watcher.watch(WatchSpec.znode("/watched")).subscribe(event -> {}, ended -> {}));
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(top("path", "--sort", "reads"))
-                        .extracting(row -> row.get("path").asText() + " " + row.get("reads"))
-                        .contains("/watched 20"));
+        await().untilAsserted(() -> assertThat(top("path", "--sort", "reads"))
+                .extracting(row -> row.get("path").asText() + " " + row.get("reads"))
+                .contains("/watched 20"));
         watcher.close().block(SOON);
     }
 
@@ -210,11 +206,8 @@ class TopCommandTest {
                 .anyMatch(line -> line.contains(row.get("address").asText()) && line.contains(session));
         assertThat(top("path", "--sort", "writes").get(0).get("client")).isEqualTo(row.get("address"));
         flood.close().block(SOON);
-        await().atMost(SOON)
-                .until(() -> !top("client", "--sort", "writes")
-                        .get(0)
-                        .get("connected")
-                        .asBoolean());
+        await().until(() ->
+                !top("client", "--sort", "writes").get(0).get("connected").asBoolean());
     }
 
     @Test
@@ -229,11 +222,8 @@ class TopCommandTest {
             assertThat(answered.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             session = flood.getSessionId();
         }
-        await().atMost(SOON)
-                .until(() -> !top("client", "--sort", "rejected")
-                        .get(0)
-                        .get("connected")
-                        .asBoolean());
+        await().until(() ->
+                !top("client", "--sort", "rejected").get(0).get("connected").asBoolean());
 
         JsonNode row = top("client", "--sort", "rejected").get(0);
 

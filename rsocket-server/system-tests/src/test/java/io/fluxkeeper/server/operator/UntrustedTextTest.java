@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.operator;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,19 +13,15 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.operator.CommandLines.Run;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Text that another client chose cannot control the terminal, and the ACLs that commands print can be read back. */
-@Timeout(120)
 class UntrustedTextTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String OVERRIDE = Character.toString(0x202e);
     private static final String HOSTILE = "eve\u001b[2J\u009b1m" + OVERRIDE + "\t\r\nfake";
     private static final String PATH = "/names/a" + OVERRIDE + "b";

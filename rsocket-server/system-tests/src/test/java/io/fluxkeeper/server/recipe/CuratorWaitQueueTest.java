@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,13 +26,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 
 /** Tests that our locks, Curator's recipes and the locks of earlier clients share one wait queue. */
-@Timeout(120)
 @Tag("slow")
 class CuratorWaitQueueTest {
     private static SinglePeerEnsemble scene;
@@ -73,7 +71,7 @@ class CuratorWaitQueueTest {
         LockSpec spec = shared ? LockSpec.shared(path) : LockSpec.exclusive(path);
         List<AutoCloseable> line = new ArrayList<>();
         line.add(ours("0", spec));
-        await().atMost(SOON).until(() -> !holders.isEmpty());
+        await().until(() -> !holders.isEmpty());
         line.add(theirs("1", recipe, path));
         awaitZnodes(path, 2);
         line.add(ours("2", spec));
@@ -85,7 +83,7 @@ class CuratorWaitQueueTest {
         List<String> expected = new ArrayList<>();
         for (AutoCloseable holder : line) {
             expected.add(Integer.toString(expected.size()));
-            await().atMost(SOON).until(() -> holders.size() >= expected.size());
+            await().until(() -> holders.size() >= expected.size());
             assertThat(holders).isEqualTo(expected);
             holder.close();
         }
@@ -95,7 +93,7 @@ class CuratorWaitQueueTest {
     @Test
     void nativeAndCuratorReadersShareTheLock() throws Exception {
         try (var first = theirs("0", CuratorRecipe.READ, "/readers")) {
-            await().atMost(SOON).until(() -> holders.size() == 1);
+            await().until(() -> holders.size() == 1);
             Lease second = DistributedLock.of(LockSpec.shared("/readers"))
                     .acquire(client)
                     .block(SOON);
@@ -124,7 +122,7 @@ class CuratorWaitQueueTest {
                     .isEqualTo("writer");
             assertThat(holders).isEmpty();
             lock.readLock().release();
-            await().atMost(SOON).until(() -> !holders.isEmpty());
+            await().until(() -> !holders.isEmpty());
         }
     }
 
@@ -150,7 +148,6 @@ class CuratorWaitQueueTest {
     }
 
     private static void awaitZnodes(String path, int count) {
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(scene.children(path)).hasSize(count));
+        await().untilAsserted(() -> assertThat(scene.children(path)).hasSize(count));
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +15,7 @@ import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.server.SinglePeerEnsemble;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +29,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-@Timeout(120)
 @Tag("slow")
 class ElectionsTest {
     private static SinglePeerEnsemble scene;
@@ -63,7 +62,7 @@ class ElectionsTest {
                             .doOnCancel(() -> log.add(name + " stops"));
                 })
                 .subscribe(nothing -> {}, over -> log.add(name + " is out"));
-        await().atMost(SOON).until(() -> names(client).contains(name));
+        await().until(() -> names(client).contains(name));
         return candidate;
     }
 
@@ -83,15 +82,15 @@ class ElectionsTest {
         lead(other, "b");
         Disposable c = lead(client, "c");
         assertThat(names(client)).containsExactly("a", "b", "c");
-        await().atMost(SOON).until(() -> log.contains("a leads"));
+        await().until(() -> log.contains("a leads"));
 
         terms.get("a").resign().block(SOON);
-        await().atMost(SOON).until(() -> names(client).equals(List.of("b", "c", "a")));
-        await().atMost(SOON).until(() -> log.contains("b leads"));
+        await().until(() -> names(client).equals(List.of("b", "c", "a")));
+        await().until(() -> log.contains("b leads"));
         other.close().block(SOON);
-        await().atMost(SOON).until(() -> log.contains("c leads"));
+        await().until(() -> log.contains("c leads"));
         c.dispose();
-        await().atMost(SOON).until(() -> log.size() == 8);
+        await().until(() -> log.size() == 8);
         a.dispose();
 
         assertThat(log)
@@ -105,7 +104,7 @@ class ElectionsTest {
                         "c stops",
                         "a leads",
                         "a stops");
-        await().atMost(SOON).until(() -> leaders.size() == 6);
+        await().until(() -> leaders.size() == 6);
         assertThat(leaders.stream().map(leader -> leader.map(Contender::name).orElse("nobody")))
                 .containsExactly("nobody", "a", "b", "c", "a", "nobody");
         assertThat(leaders.subList(1, 5).stream()
@@ -118,14 +117,14 @@ class ElectionsTest {
     void leaderThatLosesItsZnodeStopsAndRejoinsTheElection() {
         FluxkeeperClient client = scene.lastingClient();
         Disposable a = lead(client, "a");
-        await().atMost(SOON).until(() -> log.contains("a leads"));
+        await().until(() -> log.contains("a leads"));
         Disposable b = lead(scene.lastingClient(), "b");
         String first = client.raw().children("/office").block(SOON).names().stream()
                 .min(Comparator.comparing(name -> name.substring(name.lastIndexOf('-'))))
                 .orElseThrow();
         client.raw().delete("/office/" + first).block(SOON);
-        await().atMost(SOON).until(() -> log.contains("a stops") && log.contains("b leads"));
-        await().atMost(SOON).until(() -> names(client).equals(List.of("b", "a")));
+        await().until(() -> log.contains("a stops") && log.contains("b leads"));
+        await().until(() -> names(client).equals(List.of("b", "a")));
         a.dispose();
         b.dispose();
         scene.expectNothingLeftAt("/office");
@@ -138,16 +137,15 @@ class ElectionsTest {
         lines.start();
         Logger logger = (Logger) LoggerFactory.getLogger("io.fluxkeeper.client.connection.BlockedLoops");
         logger.addAppender(lines);
-        FluxkeeperClient client = scene.lastingClient(SOON);
+        FluxkeeperClient client = scene.lastingClient(Duration.ofMinutes(1));
         AtomicBoolean end = new AtomicBoolean();
         var leading = Election.of("/named")
                 .lead(client, term -> Mono.fromRunnable(() -> spinUntil(end)))
                 .then()
                 .toFuture();
         try {
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(lines.list)
-                            .anyMatch(line -> line.getFormattedMessage().contains("ElectionsTest.spinUntil(")));
+            await().untilAsserted(() -> assertThat(lines.list)
+                    .anyMatch(line -> line.getFormattedMessage().contains("ElectionsTest.spinUntil(")));
             assertThat(client.leaseLeft()).isPositive();
         } finally {
             end.set(true);
@@ -184,7 +182,7 @@ class ElectionsTest {
                 .subscribe();
         assertThat(begun.await(SOON.toSeconds(), SECONDS)).isTrue();
         blocking.dispose();
-        await().atMost(SOON).until(() -> !lines.list.isEmpty());
+        await().until(() -> !lines.list.isEmpty());
         end.set(true);
         logger.detachAppender(lines);
         assertThat(lines.list.get(0).getFormattedMessage())

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +27,6 @@ import reactor.core.scheduler.Schedulers;
 
 /** An error that Reactor rethrows on another thread fails the work that it has broken, and no other. */
 class FatalWorkTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final int ROUNDS = 50_000;
     private static final Mono<Long> LATER = Mono.delay(Duration.ofMillis(1));
     private static final DistributedLock LOCK = DistributedLock.of("/lock");
@@ -34,7 +34,7 @@ class FatalWorkTest {
     @AutoClose
     private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
 
-    private final FluxkeeperClient client = SCENE.lastingClient(SOON);
+    private final FluxkeeperClient client = SCENE.lastingClient(Duration.ofSeconds(20));
 
     private static <T> Mono<T> crash(Object input) {
         throw new ExceptionInInitializerError("broken");

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,12 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-@Timeout(120)
 class LocksTest {
     private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
@@ -66,7 +64,7 @@ class LocksTest {
                     .cache();
             mono.subscribe();
             calls.add(mono);
-            await().atMost(SOON).until(() -> scene.children("/order/a").size() == call + 2);
+            await().until(() -> scene.children("/order/a").size() == call + 2);
         }
         first.release().block(SOON);
 
@@ -91,13 +89,13 @@ class LocksTest {
                     return Mono.empty();
                 })
                 .subscribe();
-        await().atMost(SOON).until(() -> scene.children("/shared").size() == 3);
+        await().until(() -> scene.children("/shared").size() == 3);
         Mono<Lease> late = DistributedLock.of(shared)
                 .acquire(client)
                 .doOnNext(lease -> order.add("late"))
                 .cache();
         late.subscribe();
-        await().atMost(SOON).until(() -> scene.children("/shared").size() == 4);
+        await().until(() -> scene.children("/shared").size() == 4);
 
         one.release().block(SOON);
         assertThat(order).isEmpty();
@@ -166,7 +164,7 @@ class LocksTest {
                         .block(SOON))
                 .hasCauseInstanceOf(TimeoutException.class)
                 .hasMessageContaining("was not released within 50 ms");
-        await().atMost(SOON).until(() -> scene.children("/patience").size() == 1);
+        await().until(() -> scene.children("/patience").size() == 1);
         held.release().block(SOON);
         scene.expectNothingLeftAt("/patience");
     }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,13 +27,11 @@ import org.apache.curator.x.discovery.details.JsonInstanceSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-@Timeout(120)
 class MembersTest {
     private static SinglePeerEnsemble scene;
     private static FluxkeeperClient client;
@@ -56,17 +54,17 @@ class MembersTest {
                 .members(client)
                 .map(members -> members.stream().map(MembersTest::text).toList())
                 .subscribe(seen::add);
-        await().atMost(SOON).until(() -> seen.size() == 1);
+        await().until(() -> seen.size() == 1);
         Membership a =
                 Group.of("/workers").join(client, "a", "1".getBytes(UTF_8)).block(SOON);
         FluxkeeperClient other = scene.lastingClient();
         Group.of("/workers").join(other, "b", null).block(SOON);
         a.update("2".getBytes(UTF_8)).block(SOON);
         client.raw().delete("/workers/a").block(SOON); // the member recreates its znode after this deletion
-        await().atMost(SOON).until(() -> seen.size() == 6);
+        await().until(() -> seen.size() == 6);
         other.close().block(SOON);
         a.leave().block(SOON);
-        await().atMost(SOON).until(() -> seen.size() == 8);
+        await().until(() -> seen.size() == 8);
         watching.dispose();
 
         assertThat(seen)
@@ -123,7 +121,7 @@ class MembersTest {
         Membership a = Group.of("/large").join(owner, "a", "1".getBytes(UTF_8)).block(SOON);
         assertThatThrownBy(() -> a.update(new byte[3_000_000]).block(SOON)).isInstanceOf(BadRequestException.class);
         client.raw().delete("/large/a").block(SOON);
-        await().atMost(SOON).until(() -> client.raw().exists("/large/a").block(SOON) != null);
+        await().until(() -> client.raw().exists("/large/a").block(SOON) != null);
         assertThat(client.raw().get("/large/a").block(SOON).data()).asString().isEqualTo("1");
         a.leave().block(SOON);
         a.over().block(SOON);
@@ -201,13 +199,8 @@ class MembersTest {
         assertThat(instances).extracting(ServiceInstance::id).containsExactly("i1", "i2", "i3", "i4");
         assertThat(instances.get(3).payload().get("zone").asText()).isEqualTo("a");
 
-        await().atMost(SOON)
-                .until(() -> Flux.range(0, 4)
-                                .concatMap(i -> turns.pick())
-                                .distinct()
-                                .count()
-                                .block(SOON)
-                        == 4);
+        await().until(() ->
+                Flux.range(0, 4).concatMap(i -> turns.pick()).distinct().count().block(SOON) == 4);
         turns.dispose();
 
         ServicePicker least = services.picker(client, "web", Choice.LEAST_LOADED);
@@ -220,7 +213,7 @@ class MembersTest {
                     })
                     .subscribe();
         }
-        await().atMost(SOON).until(() -> called.size() == 3);
+        await().until(() -> called.size() == 3);
         String free = least.pick().block(SOON).id();
         assertThat(called).doesNotHaveDuplicates().doesNotContain(free);
         end.tryEmitEmpty();

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,10 +16,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -59,7 +57,6 @@ public class PartitionRoundsIT {
     private int mustMove;
 
     @Test
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void partitionsNeverHaveTwoOwnersAndMovesAreMinimal() {
         check(fluxkeeper.ensemble().addresses(), Collections.nCopies(ROUNDS, this::anyEvent));
     }
@@ -135,7 +132,7 @@ public class PartitionRoundsIT {
         victim.wires().forEach(FaultyProxy::cut);
         victim.work().dispose();
         long cut = System.nanoTime();
-        await().atMost(SOON).until(() -> owners.owned() == PARTITIONS);
+        await().until(() -> owners.owned() == PARTITIONS);
         millisWithoutOwner.add((System.nanoTime() - cut) / 1_000_000);
         victim.close();
     }
@@ -149,7 +146,7 @@ public class PartitionRoundsIT {
         enough.subscribe();
         paused.wires().forEach(FaultyProxy::cut);
         long cut = System.nanoTime();
-        await().atMost(SOON).until(() -> owners.gains() >= gainsBefore + had && owners.owned() == PARTITIONS);
+        await().until(() -> owners.gains() >= gainsBefore + had && owners.owned() == PARTITIONS);
         millisWithoutOwner.add((System.nanoTime() - cut) / 1_000_000);
         enough.block(SOON);
         paused.wires().forEach(FaultyProxy::heal);
@@ -158,7 +155,7 @@ public class PartitionRoundsIT {
     /** Waits until every worker is processing a fair share of the partitions. */
     private void settle() {
         FluxkeeperClient observer = members.get(0).client();
-        await().atMost(SOON).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             List<Integer> sizes = partitions.shares(observer).blockFirst(SOON).stream()
                     .map(share -> share.partitions().size())
                     .toList();

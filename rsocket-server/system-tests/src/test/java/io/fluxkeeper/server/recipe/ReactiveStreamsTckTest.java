@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -10,6 +10,7 @@ import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.server.SinglePeerEnsemble;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -38,7 +39,7 @@ class ReactiveStreamsTckTest {
     @AutoClose
     private static final SinglePeerEnsemble SCENE = new SinglePeerEnsemble();
 
-    private final FluxkeeperClient client = SCENE.lastingClient(SOON);
+    private final FluxkeeperClient client = SCENE.lastingClient(Duration.ofMinutes(1));
 
     @TestFactory
     Stream<DynamicTest> watch() {

@@ -1,17 +1,17 @@
 package io.fluxkeeper.server.released;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
+
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Fills a fresh peer, and exports it in each format. {@code write-programs} runs this with the classes of a release. */
 final class ExportRecorder {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     /** Covers each field of an export: text, binary, empty, null and blob values, ACLs, and a counter that is ahead of its children. */
     private static final List<String> COMMANDS = List.of(

@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Replays what scripts rely on in the last release: the commands, flags, output and exit codes of the command line, and the output of
@@ -42,7 +41,6 @@ class ReleasedProgramsTest {
     }
 
     @Test
-    @Timeout(300) // replays a whole transcript
     void cliCommandsAreBackwardCompatible() throws IOException {
         List<Ran> before = CliTranscript.read(Files.readAllLines(ReleasedPrograms.file("cli.txt")));
         List<Ran> today = CliTranscript.run(before.stream().map(Ran::command).toList());

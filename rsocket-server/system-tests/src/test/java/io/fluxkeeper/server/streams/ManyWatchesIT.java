@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.streams;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 import reactor.test.subscriber.TestSubscriber;
 
@@ -31,12 +31,10 @@ import reactor.test.subscriber.TestSubscriber;
  * Tests that a client with tens of thousands of watches misses no change, even when it is connected to a leader that
  * dies.
  */
-@Timeout(300)
 @Tag("slow")
 class ManyWatchesIT {
     private static final int WATCHES = Integer.getInteger("many.watches", 50_000);
     private static final int CHANGES = Integer.getInteger("many.changes", 1_000);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private EmbeddedEnsemble ensemble;
     private FluxkeeperClient watching;
@@ -49,16 +47,16 @@ class ManyWatchesIT {
     @BeforeEach
     void start() {
         ensemble = EmbeddedEnsemble.start(3).block();
-        ensemble.ready().block(PATIENCE);
+        ensemble.ready().block(SOON);
         writing = connect(ensemble.addresses());
         watching = connect(ensemble.addresses());
     }
 
     @AfterEach
     void stop() {
-        watching.close().block(PATIENCE);
-        writing.close().block(PATIENCE);
-        ensemble.close().block(PATIENCE);
+        watching.close().block(SOON);
+        writing.close().block(SOON);
+        ensemble.close().block(SOON);
     }
 
     private static FluxkeeperClient connect(List<HostPort> addresses) {
@@ -66,21 +64,21 @@ class ManyWatchesIT {
                 .addresses(addresses.stream().map(HostPort::toString).toArray(String[]::new))
                 .sessionTimeout(Duration.ofSeconds(30))
                 .connect()
-                .block(PATIENCE);
+                .block(SOON);
     }
 
     @Test
     void tensOfThousandsOfWatchesOfOneClientMissNothingWhenTheLeaderDies() {
-        writing.raw().create("/many", null).block(PATIENCE);
+        writing.raw().create("/many", null).block(SOON);
         for (int i = 0; i < WATCHES; i++) {
             watch("/many/" + i);
         }
-        watching.raw().sync().block(PATIENCE);
+        watching.raw().sync().block(SOON);
         Map<String, Queue<Zxid>> happened = new ConcurrentHashMap<>();
         change(happened, 0, CHANGES / 2);
-        ensemble.kill(ensemble.leader().orElseThrow()).block(PATIENCE);
+        ensemble.kill(ensemble.leader().orElseThrow()).block(SOON);
         change(happened, CHANGES / 2, CHANGES);
-        await().atMost(PATIENCE).until(() -> events.get() >= CHANGES || !failures.isEmpty());
+        await().until(() -> events.get() >= CHANGES || !failures.isEmpty());
         assertThat(failures).isEmpty();
         assertThat(asLists(told)).isEqualTo(asLists(happened));
     }
@@ -88,30 +86,28 @@ class ManyWatchesIT {
     /** Uses more watches than the client opens at once, and more than get dedicated RSocket streams. */
     @Test
     void watchesWithFullBuffersSurviveReconnectsAndDoNotDelayOthers() {
-        writing.raw().create("/busy", null).block(PATIENCE);
+        writing.raw().create("/busy", null).block(SOON);
         List<TestSubscriber<TreeEvent>> paused = Stream.generate(
                         () -> TestSubscriber.builder().initialRequest(0).<TreeEvent>build())
                 .limit(1_100)
                 .toList();
         paused.forEach(subscriber -> watching.watch(WatchSpec.znode("/busy")).subscribe(subscriber));
         watch("/busy");
-        watching.raw().sync().block(PATIENCE);
+        watching.raw().sync().block(SOON);
         for (int change = 1; change <= 5; change++) {
             if (change > 3) { // the buffers, which hold two events, are full by now
-                ensemble.restart(watching.admin().status().block(PATIENCE).peer())
-                        .block(PATIENCE);
-                ensemble.ready().block(PATIENCE);
+                ensemble.restart(watching.admin().status().block(SOON).peer()).block(SOON);
+                ensemble.ready().block(SOON);
             }
-            watching.raw().set("/busy", null).block(PATIENCE);
+            watching.raw().set("/busy", null).block(SOON);
             int expected = change;
-            await().atMost(PATIENCE).until(() -> events.get() == expected);
+            await().until(() -> events.get() == expected);
         }
 
         paused.forEach(subscriber -> subscriber.request(5));
-        await().atMost(PATIENCE)
-                .until(() -> paused.stream()
-                        .allMatch(each ->
-                                each.isTerminated() || each.getReceivedOnNext().size() == 5));
+        await().until(() -> paused.stream()
+                .allMatch(
+                        each -> each.isTerminated() || each.getReceivedOnNext().size() == 5));
         for (TestSubscriber<TreeEvent> subscriber : paused) {
             assertThat(subscriber.getTerminalSignal()).isNull();
             assertThat(subscriber.getReceivedOnNext())
@@ -152,6 +148,6 @@ class ManyWatchesIT {
                                             .add(created.zxid()));
                         },
                         32)
-                .blockLast(PATIENCE);
+                .blockLast(SOON);
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.streams;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,11 +27,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
@@ -39,12 +38,10 @@ import reactor.core.publisher.Flux;
  * and in order, and its observed state must match the tree at every marker. {@code .ci/long streams} runs it at full
  * size.
  */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("long")
 public class StreamCutsIT {
     private static final int WRITERS = 8;
     private static final String TOP = "/watched";
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     /** Unchanging znodes that make the initial state take a while to stream. */
     private static final int STANDING_ZNODES = 300;
@@ -57,15 +54,15 @@ public class StreamCutsIT {
 
     @Test
     void watchesAndObservationsSurviveCuts() {
-        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3).block(PATIENCE);
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3).block(SOON);
         try {
-            ensemble.ready().block(PATIENCE);
+            ensemble.ready().block(SOON);
             cutStreams(
                     Integer.getInteger("streams.writes", 6_000),
                     Integer.getInteger("streams.cuts", 20),
                     ensemble.addresses());
         } finally {
-            ensemble.close().block(PATIENCE);
+            ensemble.close().block(SOON);
         }
     }
 
@@ -90,12 +87,12 @@ public class StreamCutsIT {
                 .givenAddressesOnly()
                 .retryDelay(Duration.ofMillis(5), Duration.ofMillis(50))
                 .connect()
-                .block(PATIENCE);
-        client.raw().create(TOP, null).block(PATIENCE);
+                .block(SOON);
+        client.raw().create(TOP, null).block(SOON);
         start = Flux.range(0, STANDING_ZNODES)
                 .flatMapSequential(i -> client.raw().create(TOP + "/standing-" + i, bytes("standing")), 64)
                 .last()
-                .block(PATIENCE)
+                .block(SOON)
                 .zxid();
         for (int i = 0; i < WRITERS; i++) {
             writers.add(new TreeWriter(TOP, i, direct));
@@ -105,7 +102,7 @@ public class StreamCutsIT {
     private void disconnect() {
         writers.forEach(TreeWriter::close);
         if (client != null) {
-            client.close().block(PATIENCE);
+            client.close().block(SOON);
         }
         wires.forEach(FaultyProxy::close);
     }
@@ -123,7 +120,7 @@ public class StreamCutsIT {
         List<String> committed = committed().stream()
                 .map(write -> told(write.zxid(), write.type(), write.path(), write.data()))
                 .toList();
-        await().atMost(PATIENCE).until(() -> got.size() >= committed.size() || !failures.isEmpty());
+        await().until(() -> got.size() >= committed.size() || !failures.isEmpty());
         assertThat(failures).isEmpty();
         assertThat(got).isEqualTo(committed);
         watch.dispose();
@@ -153,13 +150,13 @@ public class StreamCutsIT {
         for (int round = 1; round <= rounds; round++) {
             int markers = round;
             writeAndCut(share(writesEach, round, rounds), share(cuts, round, rounds));
-            await().atMost(PATIENCE).until(() -> atMarkers.size() >= markers || !failures.isEmpty());
+            await().until(() -> atMarkers.size() >= markers || !failures.isEmpty());
         }
         over.set(true);
 
         List<Write> committed = committed();
         Zxid last = committed.get(committed.size() - 1).zxid();
-        await().atMost(PATIENCE).until(() -> cache.zxid().equals(last) || !failures.isEmpty());
+        await().until(() -> cache.zxid().equals(last) || !failures.isEmpty());
         assertThat(failures).isEmpty();
         TreeMap<String, String> tree = standing();
         TreeMap<String, String> cached = new TreeMap<>();
@@ -196,11 +193,10 @@ public class StreamCutsIT {
         for (int cut = 1; cut <= cuts; cut++) {
             int confirmed = before + (int) ((long) writesEach * WRITERS * cut / (cuts + 1) * 9 / 10);
             await().pollInterval(Duration.ofMillis(1 + random.nextInt(10)))
-                    .atMost(PATIENCE)
                     .until(() -> confirmedCount() >= confirmed || !failures.isEmpty());
             wires.forEach(FaultyProxy::dropConnections);
         }
-        await().atMost(PATIENCE).until(() -> done.get() || !failures.isEmpty());
+        await().until(() -> done.get() || !failures.isEmpty());
         assertThat(failures).isEmpty();
     }
 

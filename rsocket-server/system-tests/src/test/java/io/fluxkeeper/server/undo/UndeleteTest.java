@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.undo;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +35,6 @@ import reactor.core.publisher.Mono;
 /** A revert exits with 0 only if everything is as it was, and otherwise prints a command that restores the rest. */
 @Tag("slow")
 class UndeleteTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final String ANNA = "--auth=anna:secret ";
 
     @TempDir
@@ -94,8 +94,7 @@ class UndeleteTest {
                 .repeat()
                 .subscribe();
         try {
-            await().atMost(SOON)
-                    .pollDelay(Duration.ZERO)
+            await().pollDelay(Duration.ZERO)
                     .until(() -> cli.run(ANNA.strip(), "delete", "-r", "/raced").code() == 0);
         } finally {
             program.dispose();
@@ -412,7 +411,7 @@ class UndeleteTest {
                 .create(CreateSpec.of("/leases/short").timeToLive(Duration.ofMillis(1)))
                 .block(SOON)
                 .zxid();
-        await().atMost(SOON).until(() -> peer.children("/leases").size() == 1);
+        await().until(() -> peer.children("/leases").size() == 1);
         run(0, "delete /leases/long");
 
         assertThat(run(0, "revert /leases --yes --to " + both.value()))

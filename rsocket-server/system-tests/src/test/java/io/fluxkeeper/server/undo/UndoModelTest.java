@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.undo;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +22,6 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.RestoredPeers;
-import io.fluxkeeper.server.SinglePeerEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.tool.Tools;
@@ -36,13 +36,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,9 +52,7 @@ import reactor.core.publisher.Mono;
  * {@code -Dundo.seeds=100} runs more seeds, and {@code -Dundo.seed=N} runs one.
  */
 @Tag("slow")
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 class UndoModelTest {
-    private static final Duration SOON = SinglePeerEnsemble.SOON;
     private static final int ROUNDS = 4;
     private static final int STEPS = 60;
     private static final int ACCIDENTS = 30;
@@ -106,7 +102,7 @@ class UndoModelTest {
                     RandomChanges changes = new RandomChanges(seed, ensemble::await);
                     FluxkeeperClient anna = ensemble.await(FluxkeeperClient.builder()
                             .addresses(ensemble.addresses())
-                            .sessionTimeout(SOON)
+                            .sessionTimeout(Duration.ofMinutes(1))
                             .authenticate("digest", "anna:secret")
                             .connect());
                     ensemble.await(anna.admin()
@@ -208,7 +204,7 @@ class UndoModelTest {
 
     private FluxkeeperClient connect(String addresses, boolean anna) {
         FluxkeeperClientBuilder builder =
-                FluxkeeperClient.builder().addresses(addresses).sessionTimeout(SOON);
+                FluxkeeperClient.builder().addresses(addresses).sessionTimeout(Duration.ofMinutes(1));
         clients.add((anna ? builder.authenticate("digest", "anna:secret") : builder)
                 .connect()
                 .block(SOON));
@@ -232,9 +228,7 @@ class UndoModelTest {
             ensemble.ready().block(SOON);
             FluxkeeperClient anna = connect(
                     ensemble.addresses().stream().map(HostPort::toString).collect(Collectors.joining(",")), true);
-            await().atMost(SOON)
-                    .ignoreExceptions()
-                    .until(() -> anna.pastReach("/").block(SOON) != null);
+            await().ignoreExceptions().until(() -> anna.pastReach("/").block(SOON) != null);
             anna.admin()
                     .changeSettings(Map.of("undoBytesMax", AMPLE_BYTES, "containerCheckMillis", 86_400_000L))
                     .block(SOON);
@@ -248,8 +242,7 @@ class UndoModelTest {
                     Files.move(ensemble.dataDirectory(absent), directory.resolve("lost-" + round));
                 }
                 FluxkeeperServer back = ensemble.start(absent).block(SOON);
-                await().atMost(SOON)
-                        .until(() -> back.status().serving() && back.status().membership() == Membership.FOUNDED);
+                await().until(() -> back.status().serving() && back.status().membership() == Membership.FOUNDED);
                 changes.compare(connect(back.clientAddress().toString(), true), false, List.of(RandomChanges.TOP));
                 clients.remove(clients.size() - 1).close().block(SOON);
             }

@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -232,7 +231,6 @@ class BadJobsTest {
     }
 
     @Test
-    @Timeout(300)
     void retryFailedRequeuesEachElementOnce() {
         logOf(
                 QueueConsumer.class,

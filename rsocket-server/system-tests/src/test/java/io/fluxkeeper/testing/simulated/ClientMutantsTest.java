@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,7 +72,6 @@ class ClientMutantsTest {
     @Tag("long")
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("wanted")
-    @Timeout(900)
     void theSimulationNoticesTheBug(SourceMutant mutant, @TempDir Path classes) throws IOException {
         mutant.requireCaught(classes, ClientChaos.class, SEEDS_MAX);
     }

@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
@@ -72,7 +71,6 @@ class PartitionFenceTest {
     }
 
     @Test
-    @Timeout(600)
     void onlyTheCurrentGrantIsAcceptedAmongAHundredThousand() {
         onlyTheCurrentGrantIsAccepted(100_000);
     }

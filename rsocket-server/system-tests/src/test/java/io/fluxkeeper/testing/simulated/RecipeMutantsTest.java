@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,7 +85,6 @@ class RecipeMutantsTest {
     @Tag("long")
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("wanted")
-    @Timeout(900)
     void theSimulationNoticesTheBug(SourceMutant mutant, @TempDir Path classes) throws IOException {
         mutant.requireCaught(classes, RecipeChaos.class, SEEDS_MAX);
     }

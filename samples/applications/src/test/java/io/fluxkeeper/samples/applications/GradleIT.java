@@ -11,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +22,6 @@ class GradleIT {
             List.of("netty-", "reactor-netty-", "micrometer-", "spring-boot", "spring-(?!boot)");
 
     @BeforeAll
-    @Timeout(660)
     static void buildWithGradle() throws Exception {
         GradleBuild.runOnce();
     }

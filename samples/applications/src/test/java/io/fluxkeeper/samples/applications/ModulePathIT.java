@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.applications;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.FluxkeeperServer;
@@ -9,19 +10,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs applications as modules that require nothing but Fluxkeeper. */
 @Tag("slow")
-@Timeout(120)
 class ModulePathIT {
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -38,7 +35,6 @@ class ModulePathIT {
 
     /** Gradle's client has Netty 4.1, whose modules are automatic, whereas those of 4.2 are explicit. */
     @Tag("long")
-    @Timeout(780)
     @Test
     void theClientWorksWithGradle() throws Exception {
         GradleBuild.runOnce();
@@ -46,7 +42,6 @@ class ModulePathIT {
     }
 
     @Tag("long")
-    @Timeout(780)
     @Test
     void anEmbeddedPeerWorksWithGradle() throws Exception {
         GradleBuild.runOnce();
@@ -55,19 +50,19 @@ class ModulePathIT {
 
     private void runClient(String name) throws Exception {
         Path module = compile("plain", name, "module example { requires io.fluxkeeper.client; }");
-        FluxkeeperServer peer = FluxkeeperServer.builder().start().block(DEADLINE);
+        FluxkeeperServer peer = FluxkeeperServer.builder().start().block(SOON);
         try (RunningApplication application = RunningApplication.startModule(
                 module, name, List.of("localhost:" + peer.clientAddress().port()))) {
-            application.await("saw hello 1"::equals, DEADLINE);
+            application.await("saw hello 1"::equals, SOON);
         } finally {
-            peer.kill().block(DEADLINE);
+            peer.kill().block(SOON);
         }
     }
 
     private void runEmbeddedPeer(String name) throws Exception {
         Path module = compile("embedded", name, "open module example { requires io.fluxkeeper.server; }");
         try (RunningApplication application = RunningApplication.startModule(module, name, List.of())) {
-            application.await("done"::equals, DEADLINE);
+            application.await("done"::equals, SOON);
             assertThat(application.lines()).anyMatch(line -> line.startsWith("read {\"owner\":\"anna\",\"length\":"));
         }
     }

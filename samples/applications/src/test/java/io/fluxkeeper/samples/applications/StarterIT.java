@@ -1,5 +1,6 @@
 package io.fluxkeeper.samples.applications;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,14 +16,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests applications that use the published starter, against a TLS peer started by the distribution's launcher. */
-@Timeout(120)
 @Tag("slow")
 class StarterIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ALIAS = "peer";
     private static final String PASSWORD = "changeit";
 
@@ -48,7 +45,7 @@ class StarterIT {
         launcher.environment().put("FLUXKEEPER_SERVER_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
         launcher.environment().put("FLUXKEEPER_CACHE", "off");
         peer = launcher.start();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output).content().contains("clients at "));
+        await().untilAsserted(() -> assertThat(output).content().contains("clients at "));
         address = Files.readString(output).replaceAll("(?s).*clients at ([0-9.:]+).*", "$1");
     }
 
@@ -72,7 +69,6 @@ class StarterIT {
 
     @Test
     @Tag("long")
-    @Timeout(780)
     void worksWithGradle() throws Exception {
         GradleBuild.runOnce();
         checkLibrariesAndHostNames("gradle-starter-boot-3");
@@ -88,13 +84,13 @@ class StarterIT {
                 "--fluxkeeper.tls.certificate=" + certificate,
                 "--fluxkeeper.tls.key=" + certificate);
         try (RunningApplication application = RunningApplication.start(name, arguments)) {
-            assertThat(application.await(line -> line.startsWith("WebClient: "), TIMEOUT))
+            assertThat(application.await(line -> line.startsWith("WebClient: "), SOON))
                     .contains("CN=peer,O=Example");
-            assertThat(application.await(line -> line.startsWith("HTTPS: "), TIMEOUT))
+            assertThat(application.await(line -> line.startsWith("HTTPS: "), SOON))
                     .endsWith("secure");
-            assertThat(application.await(line -> line.startsWith("RSocket: "), TIMEOUT))
+            assertThat(application.await(line -> line.startsWith("RSocket: "), SOON))
                     .endsWith("echo");
-            assertThat(application.await(line -> line.startsWith("another host name: "), TIMEOUT))
+            assertThat(application.await(line -> line.startsWith("another host name: "), SOON))
                     .contains("refused", "other.example");
         }
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,20 +13,16 @@ import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.operator.CommandLines;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.ZooKeeperMain;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
 /** With default settings and a full undo log, zkCli deletes a running Kafka's topics and configuration. One command restores each. */
-@Timeout(900)
 class UndoUnderKafka {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final List<String> DELETED = List.of("/kafka/brokers/topics", "/kafka/config");
 
     private final List<Integer> ports = TestPorts.take(1);
@@ -56,8 +53,8 @@ class UndoUnderKafka {
                                     address,
                                     "deleteall",
                                     path)
-                            .run(PATIENCE);
-                    assertThat(client.raw().exists(path).block(PATIENCE)).isNull();
+                            .run(SOON);
+                    assertThat(client.raw().exists(path).block(SOON)).isNull();
                 }
                 for (String path : DELETED) {
                     CommandLines.Run revert = cli.run("revert", path, "--undelete", "--yes");
@@ -65,8 +62,7 @@ class UndoUnderKafka {
                 }
                 assertThat(peer.children("/kafka/config/topics")).containsExactly("old");
             }
-            await().atMost(PATIENCE)
-                    .until(() -> peer.children("/kafka/brokers/ids").isEmpty());
+            await().until(() -> peer.children("/kafka/brokers/ids").isEmpty());
             try (RealKafka kafka = startKafka(address)) {
                 assertThat(kafka.use("new")).containsExactlyInAnyOrder("old has [old, new]", "new has [new]");
             }
@@ -79,14 +75,14 @@ class UndoUnderKafka {
     }
 
     private static void fillUndoLog(FluxkeeperClient client) {
-        Zxid start = client.raw().sync().block(PATIENCE).zxid();
+        Zxid start = client.raw().sync().block(SOON).zxid();
         Flux.range(0, 400)
                 .map(i -> "/busy/" + i % 20 + "/job-" + i)
                 .concatMap(path -> client.raw()
                         .create(CreateSpec.of(path).data(new byte[500_000]).withParents())
                         .then(client.raw().delete(path)))
-                .blockLast(PATIENCE);
-        assertThat(client.pastReach("/busy").block(PATIENCE).zxid())
+                .blockLast(SOON);
+        assertThat(client.pastReach("/busy").block(SOON).zxid())
                 .as("the log is full")
                 .isGreaterThan(start);
     }
