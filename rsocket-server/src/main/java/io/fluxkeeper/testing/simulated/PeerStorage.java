@@ -80,6 +80,8 @@ final class PeerStorage implements StoragePort, StoreHost {
     /** When the worker runs next. */
     private long wakeAtNanos = Long.MAX_VALUE;
 
+    private long extraSyncNanos;
+
     /** An I/O task. In-memory files throw only if there is a bug. */
     private interface DiskWork {
         void run() throws IOException;
@@ -167,8 +169,13 @@ final class PeerStorage implements StoragePort, StoreHost {
     public void append(JournalBatch batch) {
         unsynced.add(batch);
         if (unsynced.size() == 1) {
-            process.after(random.nextLong(SYNC_NANOS_MAX), () -> now(this::sync));
+            process.after(extraSyncNanos + random.nextLong(SYNC_NANOS_MAX), () -> now(this::sync));
         }
+    }
+
+    /** Makes each sync of the journal that begins from now on take this much longer. */
+    void delaySyncs(Duration extra) {
+        extraSyncNanos = Timeline.nanosOf(extra);
     }
 
     private void sync() throws IOException {

@@ -108,6 +108,10 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
         return wanted.contains(other);
     }
 
+    PeerStorage storage() {
+        return storage;
+    }
+
     SelfRepairingStore store() {
         return storage.store();
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import static io.fluxkeeper.core.timeout.Waits.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,20 +25,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Probes real peers the way Kubernetes does. For a longer run, use {@code -Dprobes.elections=500}. */
-@Timeout(1_800)
 @Tag("slow")
 class ProbesTest {
     private static final int ELECTIONS = Integer.getInteger("probes.elections", 20);
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     /** The shortest period that Kubernetes allows. Our manifests probe less often. */
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
     /** The timeout of our manifests. {@link #FAILURES_MAX} also matches them, and is the Kubernetes default. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PROMISED_ANSWER = Duration.ofSeconds(5);
 
     private static final int FAILURES_MAX = 3;
 
@@ -46,7 +44,8 @@ class ProbesTest {
     private static HttpResponse<String> ask(FluxkeeperServer server, String path)
             throws IOException, InterruptedException {
         URI uri = URI.create("http://" + server.adminAddress().orElseThrow() + path);
-        return HTTP.send(HttpRequest.newBuilder(uri).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
+        return HTTP.send(
+                HttpRequest.newBuilder(uri).timeout(PROMISED_ANSWER).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     /** Models how Kubernetes evaluates the probe results of one process. */
@@ -136,18 +135,16 @@ class ProbesTest {
             ensemble.ready().block(SOON);
             try (Kubelet kubelet = new Kubelet(ensemble)) {
                 for (int election = 1; election <= ELECTIONS; election++) {
-                    await().atMost(SOON).until(() -> ensemble.leader().isPresent());
+                    await().until(() -> ensemble.leader().isPresent());
                     PeerId leader = ensemble.leader().orElseThrow();
                     ensemble.kill(leader).block(SOON);
-                    await().atMost(SOON)
-                            .until(() -> ensemble.leader()
-                                    .filter(id -> !id.equals(leader))
-                                    .isPresent());
+                    await().until(() ->
+                            ensemble.leader().filter(id -> !id.equals(leader)).isPresent());
                     ensemble.start(leader).block(SOON);
                     ensemble.ready().block(SOON);
                 }
                 int rounds = kubelet.rounds.get();
-                await().atMost(SOON).until(() -> kubelet.rounds.get() > rounds + 1);
+                await().until(() -> kubelet.rounds.get() > rounds + 1);
                 assertThat(kubelet.wrong).isEmpty();
             }
         } finally {
@@ -176,17 +173,48 @@ class ProbesTest {
             parts.beforeRequest = () -> awaitUninterrupted(goesOn);
             client.raw().get("/").subscribe(data -> {}, failed -> {});
 
-            await().atMost(SOON).until(() -> ask(server, "/livez").statusCode() == 503);
+            await().until(() -> ask(server, "/livez").statusCode() == 503);
             assertThat(ask(server, "/livez").body()).contains("the replica has made no progress for ");
             assertThat(ask(server, "/readyz").statusCode()).isEqualTo(503);
 
             parts.beforeRequest = () -> {};
             goesOn.countDown();
-            await().atMost(SOON).until(() -> ask(server, "/livez").statusCode() == 200);
+            await().until(() -> ask(server, "/livez").statusCode() == 200);
             client.close().block(SOON);
         } finally {
             goesOn.countDown();
             server.stop().block(SOON);
+        }
+    }
+
+    @Test
+    void aFollowerWithAHungDiskIsNotReadyAndSaysWhy() throws Exception {
+        List<StallingComponents> parts = new CopyOnWriteArrayList<>(); // the first three are in id order
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3, peer -> {
+                    StallingComponents own = new StallingComponents(new HealthState());
+                    parts.add(own);
+                    peer.parts(() -> own).set(ConfigKey.ADMIN, "127.0.0.1:0");
+                })
+                .block(SOON);
+        CountDownLatch diskRecovers = new CountDownLatch(1);
+        try {
+            ensemble.ready().block(SOON);
+            PeerId leader = await().until(() -> ensemble.leader().orElse(null), found -> found != null);
+            PeerId id = new PeerId(leader.value() == 1 ? 2 : 1);
+            FluxkeeperServer follower = ensemble.peer(id).orElseThrow();
+            parts.get(id.value() - 1).beforeAppend = () -> awaitUninterrupted(diskRecovers);
+            String address = ensemble.peer(leader).orElseThrow().clientAddress().toString();
+            FluxkeeperClient.builder().addresses(address).open().close(); // a session is a write
+
+            await().untilAsserted(() ->
+                    assertThat(ask(follower, "/readyz").body()).contains("Disk stalled: a journal write"));
+            assertThat(ask(follower, "/readyz").statusCode()).isEqualTo(503);
+
+            diskRecovers.countDown();
+            await().until(() -> ask(follower, "/readyz").statusCode() == 200);
+        } finally {
+            diskRecovers.countDown();
+            ensemble.close().block(SOON);
         }
     }
 

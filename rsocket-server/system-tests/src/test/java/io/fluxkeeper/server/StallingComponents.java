@@ -5,7 +5,6 @@ import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -15,12 +14,7 @@ import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Components of a real peer whose replica and journal a test can stall. */
 final class StallingComponents implements PeerComponents {
@@ -32,9 +26,6 @@ final class StallingComponents implements PeerComponents {
 
     /** Runs on the journal thread before each append. */
     volatile Runnable beforeAppend = () -> {};
-
-    /** Runs on the store thread. It has an effect only if set before the peer starts. */
-    volatile @Nullable Runnable beforeStage;
 
     StallingComponents(HealthState healthState) {
         this.healthState = healthState;
@@ -52,7 +43,7 @@ final class StallingComponents implements PeerComponents {
                 new Replica(opened.replica()),
                 opened.stateSize(),
                 new Disk(opened.journal()),
-                beforeStage == null ? opened.store() : hindered(opened.store()),
+                opened.store(),
                 opened.stores(),
                 opened.values(),
                 opened.committed(),
@@ -61,21 +52,6 @@ final class StallingComponents implements PeerComponents {
                 opened.incarnation(),
                 opened.note(),
                 opened.lock());
-    }
-
-    private StateStore hindered(StateStore store) {
-        InvocationHandler delegate = (proxy, method, arguments) -> {
-            if (method.getName().equals("stage")) {
-                Objects.requireNonNull(beforeStage).run();
-            }
-            try {
-                return method.invoke(store, arguments);
-            } catch (InvocationTargetException failed) {
-                throw failed.getCause();
-            }
-        };
-        return (StateStore)
-                Proxy.newProxyInstance(StateStore.class.getClassLoader(), new Class<?>[] {StateStore.class}, delegate);
     }
 
     @Override
