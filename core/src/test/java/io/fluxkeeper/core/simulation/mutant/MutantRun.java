@@ -54,10 +54,15 @@ public final class MutantRun {
     }
 
     private static Outcome run(String simulation, Mutant mutant, SeedSearch search) {
-        BiFunction<String, Long, @Nullable String> mutated = MutantLoader.probe(mutant);
+        Target target = new Target(simulation, mutant.name(), mutant.checkers(), mutant.firstSeed(), SEEDS_MAX);
+        BiFunction<String, Long, @Nullable String> mutated;
+        try {
+            mutated = MutantLoader.probe(mutant);
+        } catch (IllegalStateException outdated) {
+            // The run fails at its end, so that one outdated mutant does not hide the outcomes of the others.
+            return new Outcome(target, null, String.valueOf(outdated.getMessage()));
+        }
         return search.run(
-                new Target(simulation, mutant.name(), mutant.checkers(), mutant.firstSeed(), SEEDS_MAX),
-                seed -> mutated.apply(simulation, seed),
-                seed -> new SeedProbe().apply(simulation, seed));
+                target, seed -> mutated.apply(simulation, seed), seed -> new SeedProbe().apply(simulation, seed));
     }
 }

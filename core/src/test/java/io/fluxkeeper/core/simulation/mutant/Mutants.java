@@ -392,14 +392,7 @@ public final class Mutants {
                             LINE,
                             "return new WriteStamp(session(), pending.cxid, acked);",
                             "return new WriteStamp(session(), pending.cxid, pending.cxid - 1);")
-                    .and(LINE_DESK, ENDED_AT_SNAPSHOT, ".filter(queue -> registrations.has(queue.connection))")
-                    .and(
-                            REGISTRATIONS,
-                            "    public int size() {\n",
-                            "    public boolean has(long connection) {\n"
-                                    + "        return byConnection.containsKey(connection);\n"
-                                    + "    }\n\n"
-                                    + "    public int size() {\n"),
+                    .and(LINE_DESK, ENDED_AT_SNAPSHOT, ".filter(queue -> registrations.sizeOf(queue.connection) > 0)"),
             Mutant.of(
                     "a connection with watches outlives a state transfer",
                     "event before reply, one-shot watches",
